@@ -142,7 +142,7 @@ class BeatMarksProperties {
                                 random.nextLong() >>> 1))
                         .limit(count)
                         .toList(),
-                random.nextInt(3));
+                random.nextInt(5) - 2);
     }
 
     private static Beat longest(VmList vms) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "fence",
         description = "Has a host fenced whose agent is away, or whose disks or libvirt hang. That stops its VMs, so"
-                + " that they may start elsewhere." + " Exit code 0 fenced, 3 refused, 4 not fenced yet.")
+                + " that they may start elsewhere. Exit code 0 fenced, 3 refused, 4 not fenced yet.")
 final class FenceHostCommand implements Callable<Integer> {
     private static final String REFUSED = "NOT fenced: ";
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +119,31 @@ class ConfirmDeadTest {
         assertThat(fence("h1")).as(qf.err).isZero();
         assertThat(words()).hasSize(2).allMatch(word -> word.getString("why").equals("dead disk"));
         Waits.until("recorded", () -> run("decisions") == 0 && qf.out.contains("fence  host h1 incarnation 1  taken"));
+    }
+
+    @Test
+    void aHostWhoseDisksHangGetsTheOrderItselfUnlessAllHang() {
+        rig.cell.agents().forEach(agent -> agent.statusEdit = ConfirmDeadTest::withHangingDisk);
+        Waits.until("all hang", () -> hangingHosts() == 3);
+        assertThat(fence("h1")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("NOT fenced: host-needed");
+        assertThat(words()).isEmpty();
+        rig.cell.agent("h2").statusEdit = status -> status;
+        Waits.until("h2 works", () -> hangingHosts() == 2);
+        run("host", "fence", "h1", "--why", "cable", "--confirm", "h1", "--limit", "1");
+        assertThat(words()).hasSize(1).containsExactlyElementsOf(rig.cell.agent("h1").words);
+    }
+
+    private long hangingHosts() {
+        return Stream.of("h1", "h2", "h3")
+                .filter(host -> rig.get("/v1/hosts/" + host).body().contains("vda of " + host))
+                .count();
+    }
+
+    private static JsonObject withHangingDisk(JsonObject status) {
+        return status.put(
+                "alerts",
+                List.of(Map.of("code", "vm-disk-hangs", "text", "vda of " + status.getString("host"), "sinceMs", 5)));
     }
 
     private int fence(String name) {

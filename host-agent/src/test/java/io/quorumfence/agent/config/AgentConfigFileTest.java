@@ -131,6 +131,16 @@ class AgentConfigFileTest {
     }
 
     @Test
+    void hangingDisksResetAHostOnlyWhereASiteSaysSo() {
+        String scope = MINIMAL + "selfFence:\n  scope: lost-storage\n";
+        assertThat(read(scope).selfFence().resetsForHangs()).isFalse();
+        assertThat(read(scope + "  hangingDisks: reset\n").selfFence().resetsForHangs())
+                .isTrue();
+        assertThat(refusalOf(MINIMAL + "selfFence: {hangingDisks: reset}\n"))
+                .contains("selfFence.hangingDisks: reset needs selfFence.scope: lost-storage");
+    }
+
+    @Test
     void theActionFreezeIsPublishedAsStopVmsAndNeedsAWatchdog() {
         String freeze = MINIMAL.replaceAll("watchdog:.*\\n", "") + "selfFence: {action: freeze}\n";
         CellConfig cell = read(freeze + "watchdog: {kind: device, device: /dev/watchdog}\n")

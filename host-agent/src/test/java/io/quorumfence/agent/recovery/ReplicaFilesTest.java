@@ -136,6 +136,19 @@ class ReplicaFilesTest {
     }
 
     @Test
+    void remembersARestartThatItHasNotHeardOf() throws Exception {
+        run();
+        replica.heard(H2, new BeatMarks(List.of(), -(1L << 40)));
+        replica.updateMarks();
+        new ReplicaFiles(directory, replica).save(0);
+        Optional<HostId> behind =
+                loaded(directory).call(core -> core.catalog().entries().isBehind(VM));
+        assertThat(behind)
+                .as("h2 may have restarted the VM without this host's last change")
+                .contains(H2);
+    }
+
+    @Test
     void claimsNoProgressBesideADamagedEntry() throws Exception {
         replica.run(core -> core.catalog()
                 .merge(Bundle.of(new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, 9)), List.of()))));

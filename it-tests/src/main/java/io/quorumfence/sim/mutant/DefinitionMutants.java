@@ -21,11 +21,11 @@ final class DefinitionMutants {
         return List.of(
                 agent("stamps-ignore-the-record", "HostCatalog", "recordVersion << VERSION_SHIFT", "0")
                         .shownBy("recovery-orders-by-record"),
-                agent("beats-carry-no-marks", "HostCatalog", "new BeatMarks(open, 0)", "BeatMarks.NONE")
+                agent("beats-carry-no-marks", "HostCatalog", "confirmed >= catalog.reached(self)", "true")
                         .shownBy("recovery-behind"),
                 model("behind-is-no-hold", "Catalog", "return isBehind(entry.vm())", "return Optional.<HostId>empty()")
                         .shownBy("recovery-mark-during-start"),
-                model("omitted-marks-ignored", "Catalog", "marks.omitted() == 0", "true")
+                model("omitted-marks-ignored", "Catalog", "marks.omitted() <= 0", "true")
                         .shownBy("recovery-behind-unnamed"),
                 of(PLANNER, "coordinators-entry-suffices", "Holds", ".or(() -> unshared(entry))", "")
                         .shownBy("recovery-behind-coordinator"),

@@ -23,7 +23,7 @@ final class DiskMutants {
                         "vm.pause() == RunningVm.Pause.OTHER",
                         "false",
                         "disk-owner-paused"),
-                watch("stops-with-cached-writes", RULE, "if (disk.cached())", "if (false)", "disk-cached"),
+                watch("stops-with-cached-writes", RULE, "disk.cached() && !byReset", "false", "disk-cached"),
                 watch("stops-in-a-block-job", RULE, "if (disk.copying())", "if (false)", "disk-copying"),
                 watch("stops-on-an-old-failure", RULE, "&& isConfirmed", "", "disk-late-hang"),
                 watch("a-pause-counts-as-loss", "DiskCore.java", "reads.forgetLosses();", "", "disk-unwatched"),

@@ -69,7 +69,7 @@ class MutantsTest {
 
     @Test
     void everyMutantApplies() {
-        Mutants.all().forEach(mutant -> MutantCore.check(mutant, ROOT));
+        assertAll(Mutants.all().stream().map(mutant -> () -> MutantCore.check(mutant, ROOT)));
     }
 
     @Test

@@ -142,4 +142,23 @@ class LibvirtHypervisorTest {
                 log, "2026-01-01 10:00:01.000+0000: starting up libvirt version: 9.0.0\n", StandardOpenOption.APPEND);
         assertThat(DomainEnds.ofLog(log)).isEmpty();
     }
+
+    @Test
+    void withoutLibvirtOnlyAQemuThatNobodyEndedHasCrashed(@TempDir Path directory) throws IOException {
+        Path log = directory.resolve("v.log");
+        String start = "2026-01-01 10:00:01.000+0000: starting up libvirt version: 9.0.0\n";
+        String signal = "2026-01-01T10:00:02.000000Z qemu-system-x86_64: terminating on signal 15 from pid 7\n";
+        String end = "2026-01-01 10:00:03.000+0000: shutting down, reason=";
+        assertThat(DomainEnds.hasCrashed(log)).as("no log").isFalse();
+        for (String crashed : List.of(start, signal + end + "destroyed\n" + start, start + end + "crashed\n")) {
+            assertThat(DomainEnds.hasCrashed(Files.writeString(log, crashed)))
+                    .as(crashed)
+                    .isTrue();
+        }
+        for (String other : List.of("", start + signal, start + end + "destroyed\n", start + end + "migrated\n")) {
+            assertThat(DomainEnds.hasCrashed(Files.writeString(log, other)))
+                    .as(other)
+                    .isFalse();
+        }
+    }
 }
