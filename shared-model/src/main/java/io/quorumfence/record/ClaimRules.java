@@ -59,6 +59,31 @@ final class ClaimRules {
         return new Applied(draft.next());
     }
 
+    /** Exactly the two changes in turn, so readers of every release find a record that they know. */
+    static ChangeResult openProven(RecordChange.OpenProven wish, CellRecord record) {
+        RecordChange.OpenClaim claim = wish.claim();
+        boolean done = record.standingClaimOn(claim.suspect(), claim.life())
+                .filter(standing -> standing.isProven() && isWorkedOnBy(standing, claim.claimer(), claim.claimerLife()))
+                .isPresent();
+        if (done) {
+            return new Already();
+        }
+        if (wish.proof().rung() != Rung.POWER) {
+            return new Rejected(StartRefusal.PROOF_VOID, wish.proof().rung().code() + " proves nothing before a claim");
+        }
+        ChangeResult opened = open(claim, record);
+        if (opened instanceof Rejected) {
+            return opened;
+        }
+        CellRecord claimed = opened instanceof Applied applied ? applied.next().withVersion(record.version()) : record;
+        FenceToken token = claimed.standingClaimOn(claim.suspect(), claim.life())
+                .orElseThrow()
+                .token();
+        return prove(
+                new RecordChange.Prove(token, claim.claimer(), claim.claimerLife(), claimed.epoch(), wish.proof()),
+                claimed);
+    }
+
     /** Whoever is claimed may not claim, so two that suspect each other cannot both win; nobody claims himself. */
     static boolean isUnfit(HostId claimer, Incarnation life, HostId suspect, CellRecord record) {
         return claimer.equals(suspect)

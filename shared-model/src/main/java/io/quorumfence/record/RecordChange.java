@@ -52,6 +52,14 @@ public sealed interface RecordChange {
         }
     }
 
+    /** A claim and its proof in one version, for a suspect that its fence device has already reported off twice. */
+    record OpenProven(OpenClaim claim, Proof proof) implements RecordChange {
+        @Override
+        public ChangeResult applyTo(CellRecord record) {
+            return ClaimRules.openProven(this, record);
+        }
+    }
+
     /** A survivor goes on with an open claim under its own token; never over an open power intent (rule 8). */
     record TakeOver(FenceToken token, HostId from, HostId claimer, Incarnation claimerLife) implements RecordChange {
         @Override

@@ -9,9 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +21,39 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A claims B and intends to switch it off; C would go on in A's place. */
 class PowerRulesTest {
+    private static RecordChange.OpenProven openProven(HostId suspect, HostId claimer, int stormLimit, Rung rung) {
+        return new RecordChange.OpenProven(
+                new RecordChange.OpenClaim(suspect, life(1, 1), claimer, life(1, 1), Set.of(), stormLimit),
+                new Proof(rung, ProofLevel.HOST_GONE, "off"));
+    }
+
+    @Test
+    void aClaimWithItsProofIsOneVersionOfWhatTwoChangesWouldWrite() {
+        Story story = Story.ofJoined(3);
+        CellRecord before = story.record();
+        RecordChange.OpenProven change = openProven(C, A, 1, Rung.POWER);
+        CellRecord together = Story.from(before).then(change).record();
+        CellRecord claimed = story.then(change.claim()).record();
+        story.then(new RecordChange.Prove(
+                claimed.claims().get(0).token(), A, life(1, 1), claimed.epoch(), change.proof()));
+
+        assertThat(together).isEqualTo(story.record().withVersion(before.version() + 1));
+        assertThat(change.applyTo(together)).isInstanceOf(ChangeResult.Already.class);
+    }
+
+    @Test
+    void aClaimWithItsProofPassesNoRuleOfAClaim() {
+        CellRecord claimed =
+                Story.ofJoined(3).then(openProven(C, A, 1, Rung.POWER).claim()).record();
+
+        assertThat(List.of(
+                        openProven(C, B, 9, Rung.POWER),
+                        openProven(A, C, 9, Rung.POWER),
+                        openProven(B, A, 1, Rung.POWER),
+                        openProven(B, A, 9, Rung.TIME)))
+                .allSatisfy(change -> assertThat(change.applyTo(claimed)).isInstanceOf(ChangeResult.Rejected.class));
+    }
+
     private final Story cell = Story.ofJoined(4);
 
     private Story intended() {
