@@ -314,7 +314,7 @@ storm:
   window: 10m
 
 # Power fencing. It needs the ClusterLabs fence agents (Debian: fence-agents) and a watchdog on this host. Use the same
-# section on every host. A host that was powered off stays off until you power it on.
+# section on every host.
 power:
   # Directory of the fence agents. Default: /usr/sbin.
   agents: /usr/sbin
@@ -322,14 +322,18 @@ power:
   # repeats a request for about 4s, and a controller may act a second later; add the off-delay of a PDU. Too low: a late
   # command can power off a host that is booting again. Too high: power fencing takes that much longer.
   # The two statuses that prove a host off are also this far apart. While the key is not set, they are only `flight` apart
-  # for an IPMI or Redfish BMC that was sent no command. Default: 5s, or `flight` if that is longer.
+  # for an IPMI BMC that was sent no command. Default: 5s, or `flight` if that is longer.
   # flight: 5s
-  # Limit for one call to a host's devices, 1s to 1m. Too low: a slow device fails. Too high: a dead device is waited for,
-  # though fencing by time is never delayed. Default: 8s.
+  # Limit for one call to a device, 1s to 1m. Each level has all of it. Too low: a slow device fails, as
+  # `qf power check` shows. Too high: a dead device is waited for, though fencing by time is never delayed. Default: 8s.
   timeout: 8s
   # Interval between status checks of all devices, 10s to 1h. A device that does not answer, or reports a running host as
-  # off, raises the alert power-device. Default: 1m.
+  # off, raises the alert power-device. A failed check is repeated within a minute. Too low: the logins fill the BMCs'
+  # logs. Too high: a broken device is noticed late, and a BMC's restart not at all. Default: 1m.
   check: 1m
+  # Whether the peer that has switched a host off switches it on again once, after the proof. Otherwise the host stays
+  # off until you switch it on. Default: false; `qf cell init` sets true.
+  switchOn: false
   # Each host has one to four levels of one to eight devices. The devices of a level together cut the host's power, so a
   # host with two power supplies has two devices in one level. If a level fails, the next is tried. A device with the
   # same agent and parameters may appear only once. Default: no devices.

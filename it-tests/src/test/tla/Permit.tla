@@ -72,6 +72,7 @@ PowerLost(h) == /\ h \notin Steady /\ up[h] /\ Down(h)
 LateWriteLands(h) == /\ late[h] /\ late' = [late EXCEPT ![h] = FALSE]
                      /\ UNCHANGED <<machine, record, said, flying, shell, stale, status, confirmed>>
 
+(* At any moment, so this covers a peer that switches the host on again, however late its command lands. *)
 HostBoots(h) == /\ ~up[h] /\ boot[h] < MaxBoot /\ up' = [up EXCEPT ![h] = TRUE] /\ boot' = [boot EXCEPT ![h] = @ + 1]
                 /\ UNCHANGED <<runs, hook, barrier, arm, record, flight>>
 
@@ -100,13 +101,25 @@ ArmedChanged(h) ==
 (* Claims. *)
 Fit(c, s) == c # s /\ Member(c) /\ ~gone[c] /\ (Off("ClaimedMayNotClaim") \/ ~Claimed(c, boot[c]))
 
-ClaimDecided(c, s) ==
+ClaimOpened(c, s) ==
     /\ Len(claims) < MaxClaims /\ Fit(c, s)
     /\ \E life \in IF Off("OnlyJoinedLives") THEN 1..joined[s] ELSE {joined[s]} :
          /\ ~\E k \in Claims : Standing(k) /\ claims[k].suspect = s /\ claims[k].life = life
          /\ claims' = Append(claims, [suspect |-> s, life |-> life, claimer |-> c, claimerLife |-> boot[c],
                                       stage |-> "CLAIMED", level |-> "NONE"])
     /\ UNCHANGED <<machine, joined, gone, permits, flight>>
+
+(* The claimer has both statuses already (PowerLooked), and commits claim and proof in one change. *)
+ClaimedAndProven(c, s) ==
+    /\ "status" \in Rungs /\ Len(claims) < MaxClaims /\ Fit(c, s)
+    /\ status[s].offs >= IF Off("BothStatusesFirst") THEN 1 ELSE 2
+    /\ status[s].life = joined[s] \/ Off("StatusOfTheJoined")
+    /\ ~\E k \in Claims : Standing(k) /\ claims[k].suspect = s /\ claims[k].life = joined[s]
+    /\ claims' = Append(claims, [suspect |-> s, life |-> joined[s], claimer |-> c, claimerLife |-> boot[c],
+                                 stage |-> "PROVEN", level |-> "HOST_GONE"])
+    /\ gone' = [gone EXCEPT ![s] = TRUE] /\ UNCHANGED <<machine, joined, permits, flight>>
+
+ClaimDecided(c, s) == ClaimOpened(c, s) \/ ClaimedAndProven(c, s)
 
 (* For any reason: the claimer sees the suspect, is unfit, is in shadow mode or shuts down, or the suspect objects. *)
 ClaimWithdrawn(k) ==

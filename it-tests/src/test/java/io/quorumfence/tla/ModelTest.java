@@ -36,6 +36,8 @@ class ModelTest {
                 "ReportOneVm",
                 "StoragesSwapped",
                 "BeatAgeOneReader",
+                "OffPeersThreeHosts",
+                "TrustTwoAgents",
                 "BlocklistAttached",
                 "BlocklistDowngraded"
             })
@@ -250,6 +252,22 @@ class ModelTest {
                 arguments("PermitOperator", Set.of("ConfirmationWaits"), "NeverTwice"));
     }
 
+    static Stream<Arguments> rulesOfDevices() {
+        return Stream.of(
+                arguments("PermitStatus", Set.of("BothStatusesFirst"), "NeverTwice"),
+                arguments("PermitStatus", Set.of("StatusOfTheJoined"), "ProvenIsDead"),
+                arguments("OffPeersThreeHosts", Set.of("EveryMember"), "ProvenIsGone"),
+                arguments("OffPeersThreeHosts", Set.of("FromTheQuery"), "ProvenIsGone"),
+                arguments("OffPeersThreeHosts", Set.of("TrustedDevice"), "ProvenIsGone"),
+                arguments("OffPeersThreeHosts", Set.of("AgeFromProcessStart"), "ProvenIsGone"),
+                arguments("OffPeersThreeHosts", Set.of("NoRule"), "NeverOutlives"),
+                arguments("TrustTwoAgents", Set.of("DistrustLasts"), "KnownDoubtProvesNothing"),
+                arguments("TrustTwoAgents", Set.of("DistrustStored"), "KnownDoubtProvesNothing"),
+                arguments("TrustTwoAgents", Set.of("PeersAreAsked"), "KnownDoubtProvesNothing"),
+                arguments("TrustTwoAgents", Set.of("SettlesOnHold"), "KnownDoubtProvesNothing"),
+                arguments("TrustTwoAgents", Set.of("SettlesAfterFailure"), "KnownDoubtProvesNothing"));
+    }
+
     /** The last row is a known limit: a downgrade and an attached disk, both within one failover. */
     static Stream<Arguments> rulesOfCeph() {
         return Stream.of(
@@ -281,7 +299,7 @@ class ModelTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"rulesThatTakeLonger", "rulesOfProofs", "rulesOfOutages", "rulesOfMessages"})
+    @MethodSource({"rulesThatTakeLonger", "rulesOfProofs", "rulesOfDevices", "rulesOfOutages", "rulesOfMessages"})
     @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
     void withoutTheRuleItIsViolatedAfterLonger(String configuration, Set<String> rules, String property)
             throws Exception {

@@ -66,9 +66,15 @@ public record FenceLadder(
      * @param powered whether fence devices are configured for the host
      * @param exactStatus whether they report off only once the power is gone, so that two statuses without an off need
      *     only be the flight time of a write apart
+     * @param switchOn whether a peer that has switched the host off switches it on again after the proof
      */
-    public record Rungs(boolean powered, Span shell, Span power, boolean exactStatus) {
+    public record Rungs(boolean powered, Span shell, Span power, boolean exactStatus, boolean switchOn) {
         public static final Rungs PLAIN = new Rungs(false, Span.ALWAYS, Span.ALWAYS);
+
+        /** For a host that stays off. */
+        public Rungs(boolean powered, Span shell, Span power, boolean exactStatus) {
+            this(powered, shell, power, exactStatus, false);
+        }
 
         /** For devices that may report off early. */
         public Rungs(boolean powered, Span shell, Span power) {

@@ -23,7 +23,9 @@ public enum Capability {
     MEMORY_LIMIT(Release.V0_4),
     REPLICA_CHECKS(Release.V0_4),
     VM_ORIGINS(Release.V0_4),
-    SUPERVISED_MIGRATION(Release.AFTER_0_4);
+    SUPERVISED_MIGRATION(Release.AFTER_0_4),
+    /** It keeps its distrust of a fence device until an operator clears it. */
+    DEVICE_TRUST(Release.ANNOUNCED);
 
     /** The releases in their order. */
     public enum Release {

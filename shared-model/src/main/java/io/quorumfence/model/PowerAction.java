@@ -1,8 +1,10 @@
 package io.quorumfence.model;
 
-/** What a fence device is asked for. Nothing that begins with a friendly request, and nothing that ends in *on*. */
+/** What a fence device is asked for. No action asks the host to shut down, and none is a power cycle. */
 public enum PowerAction {
     OFF,
     /** Changes nothing. */
-    STATUS
+    STATUS,
+    /** Only after a proof, and only of devices that this host has sent an off. */
+    ON
 }

@@ -6,7 +6,7 @@ public enum PowerAnswer {
     OFF,
     /** A device says that it gives power. */
     ON,
-    /** The command was accepted, which proves nothing. The answer to an off. */
+    /** The command was accepted, which proves nothing. The answer to an off or on. */
     ACCEPTED,
     /** No answer, half an answer, or an error: the command may have worked, and may work yet. */
     UNKNOWN,

@@ -104,6 +104,17 @@ final class GateCalls {
         return new RequestObservation.FenceAsked(reply, repeated(host, asked.host()), asked.by(), asked.why());
     }
 
+    static RequestObservation deviceTrust(ReplyId reply, String host, JsonObject body) throws MalformedJson {
+        var asked = read(body, AgentRequests.DeviceTrust.class);
+        return new RequestObservation.DeviceTrustAsked(reply, hostInPath(host), asked.by(), asked.why());
+    }
+
+    static Optional<Answer> deviceTrust(ReplyCommand reply) {
+        return reply instanceof ReplyCommand.ReplyDeviceTrust done
+                ? answer(200, new AgentResponses.DeviceTrust(done.host(), done.wasDistrusted()))
+                : Optional.empty();
+    }
+
     static Optional<Answer> confirmed(ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplyConfirmed taken
                 ? answer(

@@ -19,6 +19,7 @@ enum GateRoute {
     RELEASE,
     CONFIRM_DEAD,
     FENCE,
+    DEVICE_TRUST,
     VM_CLASS,
     SIBLINGS,
     MEMBER;
@@ -40,6 +41,7 @@ enum GateRoute {
             case CONFIRM_DEAD ->
                 GateCalls.confirmDead(id, Routes.caller(request).name(), request.pathParam("host"), body);
             case FENCE -> GateCalls.fence(id, request.pathParam("host"), body);
+            case DEVICE_TRUST -> GateCalls.deviceTrust(id, request.pathParam("host"), body);
             case SIBLINGS -> GateCalls.siblings(id, request.pathParam("host"), body);
             case VM_CLASS -> GateCalls.vmClass(id, Routes.caller(request).name(), request.pathParam("vm"), body);
             case MEMBER -> GateCalls.member(id, Routes.caller(request).name(), request.pathParam("host"), body);
@@ -56,6 +58,7 @@ enum GateRoute {
             case END -> GateCalls.changed(reply).or(() -> GateCalls.ending(reply));
             case RELEASE -> GateCalls.released(reply);
             case CONFIRM_DEAD, FENCE -> GateCalls.confirmed(reply);
+            case DEVICE_TRUST -> GateCalls.deviceTrust(reply);
             case VM_CLASS -> GateCalls.classed(reply);
             case SIBLINGS -> GateCalls.siblings(reply);
             case MEMBER -> GateCalls.member(reply);

@@ -40,7 +40,8 @@ final class GateTrace {
                         text(asked, "requestId", "-"),
                         text(answer.body(), "reason", text(answer.body(), "detail", ""))));
             case GRANT, REDEEM, END -> Optional.of(permit(self, route, asked, answer));
-            case REACTION, HOLD, RELEASE, CONFIRM_DEAD, FENCE, VM_CLASS, SIBLINGS, MEMBER -> Optional.empty();
+            case REACTION, HOLD, RELEASE, CONFIRM_DEAD, FENCE, DEVICE_TRUST, VM_CLASS, SIBLINGS, MEMBER ->
+                Optional.empty();
         };
     }
 

@@ -31,6 +31,9 @@ public final class PeerJson {
     public static final long VERSION = 1;
 
     public static final String OPINION_PATH = "/v1/peer/opinion";
+    /** A query parameter of that path. Agents up to release 0.4 ignore it, but would refuse a new field. */
+    public static final String WITH_DEVICE = "device";
+
     public static final String PROMISE_PATH = "/v1/peer/promise";
 
     public static final String SHELL_PATH = "/v1/peer/shell";
@@ -63,7 +66,18 @@ public final class PeerJson {
     }
 
     public static JsonObject encode(OpinionQuestion question, Opinion opinion) {
-        return write(new PeerMessages.OpinionResponse(VERSION, question.suspect, LifeBody.of(question.life), opinion));
+        return encode(question, opinion, false);
+    }
+
+    static JsonObject encode(OpinionQuestion question, Opinion opinion, boolean distrustsDevice) {
+        return write(new PeerMessages.OpinionResponse(
+                VERSION, question.suspect, LifeBody.of(question.life), opinion, distrustsDevice ? true : null));
+    }
+
+    /** Whether the answer says that its sender distrusts the suspect's fence device. */
+    public static boolean distrustsDevice(JsonObject json) throws MalformedJson {
+        return Boolean.TRUE.equals(
+                read(json, PeerMessages.OpinionResponse.class).distrustsDevice());
     }
 
     public static Opinion opinion(OpinionQuestion asked, JsonObject json) throws MalformedJson {

@@ -18,11 +18,14 @@ final class PeerQuestions {
         Exchange read(HostId asker, JsonObject body) throws MalformedJson;
     }
 
-    static Exchange opinion(HostId asker, JsonObject body) throws MalformedJson {
+    /** @param withDevice whether the asker can read the field about the fence device */
+    static Exchange opinion(HostId asker, JsonObject body, boolean withDevice) throws MalformedJson {
         var asked = PeerJson.opinionQuestion(body);
         return new Exchange(
                 id -> new RequestObservation.OpinionAsked(id, asker, asked.suspect(), asked.life()),
-                answer(ReplyCommand.ReplyOpinion.class, reply -> PeerJson.encode(asked, reply.opinion())));
+                answer(
+                        ReplyCommand.ReplyOpinion.class,
+                        reply -> PeerJson.encode(asked, reply.opinion(), withDevice && reply.distrustsDevice())));
     }
 
     static Exchange promise(HostId asker, JsonObject body) throws MalformedJson {

@@ -54,7 +54,10 @@ final class Routes {
         Router router = Router.router(vertx);
         reads(router);
         gateCalls(router);
-        question(router, PeerJson.OPINION_PATH, PeerQuestions::opinion);
+        peer(router, PeerJson.OPINION_PATH, (request, body) -> {
+            boolean withDevice = request.queryParams().contains(PeerJson.WITH_DEVICE);
+            ask(request, PeerQuestions.opinion(caller(request).host(), body, withDevice));
+        });
         question(router, PeerJson.SHELL_PATH, PeerQuestions::shell);
         question(router, PeerJson.STORAGE_PATH, PeerQuestions::storage);
         question(router, PeerJson.PROMISE_PATH, PeerQuestions::promise);
@@ -120,6 +123,7 @@ final class Routes {
         gate(router, "/v1/release", GateRoute.RELEASE);
         gate(router, "/v1/hosts/:host/confirm-dead", GateRoute.CONFIRM_DEAD);
         gate(router, "/v1/hosts/:host/fence", GateRoute.FENCE);
+        gate(router, "/v1/hosts/:host/power/trust", GateRoute.DEVICE_TRUST);
         gate(router, "/v1/vms/:vm/class", GateRoute.VM_CLASS);
         gate(router, "/v1/hosts/:host/siblings", GateRoute.SIBLINGS);
         gate(router, "/v1/members/:host", GateRoute.MEMBER);
@@ -155,10 +159,14 @@ final class Routes {
     }
 
     private void question(Router router, String path, PeerQuestions.BodyReader reader) {
-        peer(router, path, (request, body) -> {
-            PeerQuestions.Exchange asked = reader.read(caller(request).host(), body);
-            waiting.ask(request, settings.peerDeadline(), asked.question(), asked.rendering());
-        });
+        peer(
+                router,
+                path,
+                (request, body) -> ask(request, reader.read(caller(request).host(), body)));
+    }
+
+    private void ask(RoutingContext request, PeerQuestions.Exchange asked) {
+        waiting.ask(request, settings.peerDeadline(), asked.question(), asked.rendering());
     }
 
     /** The version comes before everything else: the fields of another one may mean something else. */

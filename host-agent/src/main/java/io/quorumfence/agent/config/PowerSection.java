@@ -38,19 +38,15 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
             "fence_compute",
             "fence_evacuate");
 
-    /** They report the chassis power that the BMC measures. All but the first are fence_ipmilan under some name. */
+    /**
+     * They report the chassis power that the BMC measures, and are all fence_ipmilan under some name. fence_redfish
+     * reads the system's state, which a BMC may derive from software.
+     */
     private static final Set<String> EXACT_STATUS = Set.of(
-            "fence_redfish",
-            "fence_ipmilan",
-            "fence_ipmilanplus",
-            "fence_idrac",
-            "fence_ilo3",
-            "fence_ilo4",
-            "fence_ilo5",
-            "fence_imm");
+            "fence_ipmilan", "fence_ipmilanplus", "fence_idrac", "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_imm");
 
     /** The section {@code power}, and whether the site has set its {@code flight}. */
-    private record Devices(AgentConfig.Power power, boolean flightIsSet) {
+    private record Devices(AgentConfig.Power power, boolean flightIsSet, boolean switchOn) {
         FenceLadder.Rungs rungs(HostId host, FenceLadder.Span shell, FenceLadder.Span powered) {
             List<List<PowerDevice>> levels = power.levels().getOrDefault(host, List.of());
             boolean exact = !flightIsSet
@@ -59,7 +55,7 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
                             .flatMap(List::stream)
                             .map(PowerDevice::agent)
                             .allMatch(EXACT_STATUS::contains);
-            return new FenceLadder.Rungs(!levels.isEmpty(), shell, powered, exact);
+            return new FenceLadder.Rungs(!levels.isEmpty(), shell, powered, exact, switchOn);
         }
     }
 
@@ -73,7 +69,8 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
     private static final Duration HOUR = Duration.ofHours(1);
 
     static PowerSection read(YamlSection top, List<HostId> members, Duration flight, ProfileSection own) {
-        Devices devices = top.in("power", s -> new Devices(power(s, members, flight), s.has("flight")));
+        Devices devices = top.in(
+                "power", s -> new Devices(power(s, members, flight), s.has("flight"), s.flag("switchOn", false)));
         FenceLadder ladder = top.in("ladder", s -> ladder(s, members, devices, own));
         return new PowerSection(ladder, devices.power());
     }

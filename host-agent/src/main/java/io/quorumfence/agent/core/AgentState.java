@@ -170,6 +170,11 @@ public final class AgentState {
         lease.countSequence();
     }
 
+    /** Asks fence devices as earlier releases did, whose journals then replay. */
+    public void askDevicesOnce() {
+        fencing.askDevicesOnce();
+    }
+
     /** Makes every change of the record begin with a read, as in earlier releases, whose journals then replay. */
     public void alwaysReadFirst() {
         replica.alwaysReadFirst();

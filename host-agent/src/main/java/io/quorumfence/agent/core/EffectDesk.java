@@ -44,6 +44,9 @@ final class EffectDesk {
             s.alerting.certificatesRead(read);
         } else if (observation instanceof EffectObservation.AlertDelivered delivered) {
             s.alerting.delivered(delivered, out);
+        } else if (observation instanceof EffectObservation.PowerLooked) {
+            s.fencing.take(observation, nowNs, out);
+            s.lease.renewByDevices(s.fencing.peersOffNs(), nowNs, out);
         } else {
             s.fencing.take(observation, nowNs, out); // the lock, SSH and power
         }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.core;
 
 import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.RequestObservation;
 
 /** Hands each question to the part that answers it. */
@@ -9,11 +10,14 @@ final class RequestDesk {
 
     static void take(AgentState s, RequestObservation observation, long nowNs, Out out) {
         if (observation instanceof RequestObservation.OpinionAsked asked) {
-            s.witness.opinion(asked, s.fencing.isConfirmedDead(asked.suspect()), nowNs, out);
+            HostId suspect = asked.suspect();
+            s.witness.opinion(
+                    asked, s.fencing.isConfirmedDead(suspect), s.fencing.distrustsDeviceOf(suspect), nowNs, out);
         } else if (observation instanceof RequestObservation.PromiseAsked asked) {
             s.witness.asked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.ShellAsked
                 || observation instanceof RequestObservation.ConfirmDeadAsked
+                || observation instanceof RequestObservation.DeviceTrustAsked
                 || observation instanceof RequestObservation.SiblingsNamed) {
             s.fencing.take(observation, nowNs, out);
         } else if (observation instanceof RequestObservation.StorageAsked asked) {

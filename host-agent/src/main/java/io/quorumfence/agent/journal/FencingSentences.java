@@ -16,7 +16,12 @@ import io.quorumfence.model.event.JournalEvent.ClaimTakenOver;
 import io.quorumfence.model.event.JournalEvent.ClaimWithdrawn;
 import io.quorumfence.model.event.JournalEvent.ConfirmationDropped;
 import io.quorumfence.model.event.JournalEvent.DeathConfirmed;
+import io.quorumfence.model.event.JournalEvent.DeviceDistrusted;
+import io.quorumfence.model.event.JournalEvent.DistrustCleared;
+import io.quorumfence.model.event.JournalEvent.HostLeftOff;
 import io.quorumfence.model.event.JournalEvent.HostSuspected;
+import io.quorumfence.model.event.JournalEvent.HostSwitchedOn;
+import io.quorumfence.model.event.JournalEvent.LeaseRenewedByDevices;
 import io.quorumfence.model.event.JournalEvent.MailboxRaised;
 import io.quorumfence.model.event.JournalEvent.PowerAbandoned;
 import io.quorumfence.model.event.JournalEvent.PowerAsked;
@@ -99,6 +104,21 @@ final class FencingSentences {
                 e -> debug("The cell record now allows powering off {} (fence claim {}).", e.suspect(), e.token()));
         table.add(PowerAsked.class, e -> warn("This host is powering off {} (attempt {}).", e.suspect(), e.attempt()));
         table.add(PowerTried.class, FencingSentences::powerTried);
+        table.add(
+                DeviceDistrusted.class,
+                e -> warn(
+                        "The fence device of {} reported it as off while it was running, and is no longer used.",
+                        e.host()));
+        table.add(
+                DistrustCleared.class,
+                e -> warn("{} allowed the use of the fence device of {} again{}.", e.by(), e.host(), because(e.why())));
+        table.add(
+                LeaseRenewedByDevices.class,
+                e -> warn(
+                        "This host keeps its lease without a majority, because fence devices report {} as off.",
+                        Phrases.list(e.off())));
+        table.add(HostSwitchedOn.class, FencingSentences::switchedOn);
+        table.add(HostLeftOff.class, e -> warn("This host does not power {} on again: {}.", e.host(), e.why()));
         table.add(PowerAbandoned.class, e -> info("No power command for {} is under way any more.", e.suspect()));
         table.add(
                 DeathConfirmed.class,
@@ -155,6 +175,12 @@ final class FencingSentences {
 
     private static EventSentence siblingAnswered(SiblingAnswered e) {
         return debug("{} tried SSH fencing of {}: {} ({}).", e.sibling(), e.suspect(), words(e.answer()), e.detail());
+    }
+
+    private static EventSentence switchedOn(HostSwitchedOn e) {
+        return e.accepted()
+                ? warn("This host has powered {} on again ({}).", e.host(), e.evidence())
+                : warn("This host could not power {} on again ({}). Power it on by hand.", e.host(), e.evidence());
     }
 
     private static EventSentence powerTried(PowerTried e) {

@@ -9,8 +9,14 @@ import io.quorumfence.config.CellConfig;
  * @param facts what tmpfs, shared memory and the kernel told
  * @param writesFirst whether a change of the record may begin without a read; false in journals of earlier releases
  * @param timesBeats whether the sequence of beats follows the clock; false in journals up to release 0.4
+ * @param repeatsStatus whether fence devices are asked more than once outside a claim; false in earlier journals
  */
-public record JournalStart(CellConfig config, BootFacts facts, boolean writesFirst, boolean timesBeats) {
+public record JournalStart(
+        CellConfig config, BootFacts facts, boolean writesFirst, boolean timesBeats, boolean repeatsStatus) {
+    public JournalStart(CellConfig config, BootFacts facts, boolean writesFirst, boolean timesBeats) {
+        this(config, facts, writesFirst, timesBeats, timesBeats);
+    }
+
     public JournalStart(CellConfig config, BootFacts facts, boolean writesFirst) {
         this(config, facts, writesFirst, writesFirst);
     }

@@ -119,6 +119,9 @@ public final class Replay {
         if (!start.timesBeats()) {
             state.countSequence();
         }
+        if (!start.repeatsStatus()) {
+            state.askDevicesOnce();
+        }
         processes++;
     }
 

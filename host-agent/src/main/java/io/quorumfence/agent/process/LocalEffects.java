@@ -13,6 +13,7 @@ import io.quorumfence.agent.effect.local.VmEnder;
 import io.quorumfence.agent.effect.local.VmFreezer;
 import io.quorumfence.agent.effect.local.VmStopper;
 import io.quorumfence.agent.effect.local.VmStopperSpec;
+import io.quorumfence.agent.effect.power.DeviceMemoryFile;
 import io.quorumfence.agent.effect.power.PowerFencer;
 import io.quorumfence.agent.effect.power.PowerSpec;
 import io.quorumfence.agent.effect.ssh.SshFenceSpec;
@@ -21,8 +22,10 @@ import io.quorumfence.agent.effect.storage.DiskReader;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.agent.probe.libvirt.VmWatch;
 import io.quorumfence.agent.probe.libvirt.VmWatchSpec;
+import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.SshTarget;
+import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.SshVerdict;
@@ -62,6 +65,7 @@ public final class LocalEffects {
     private final CourtesyLock lock;
     private final Optional<SshFencer> fencer;
     private final PowerFencer power;
+    private final DeviceMemoryFile deviceMemory;
     private final CompletableFuture<VmWatch> watch = new CompletableFuture<>();
 
     LocalEffects(
@@ -94,6 +98,7 @@ public final class LocalEffects {
         freezer = new VmFreezer(FreezeSupport.program(config, natives), inbox);
         fencer = config.ssh().keyFile().map(key -> new SshFencer(sshSpec(config, key), clock, inbox));
         power = new PowerFencer(powerSpec(config, natives), clock, inbox);
+        deviceMemory = new DeviceMemoryFile(config.journal(), config.power().levels());
         cluster = new CellCluster(
                 ClusterSettings.of(config.cell(), config.ports().cluster()),
                 new MemberTls(
@@ -111,7 +116,18 @@ public final class LocalEffects {
                 config.run(),
                 power.levels(),
                 power.timeout(),
-                power.check());
+                power.check(),
+                offWindow(config.cell()));
+    }
+
+    /** From the end of a silent host's lease until an off has to be over, if the peers' settings are this host's. */
+    private static Optional<Duration> offWindow(CellConfig cell) {
+        Duration left = Duration.ofNanos(TakeoverTime.ns(cell))
+                .minus(cell.deadlines().self())
+                .minus(cell.ladder().powerFlight());
+        return cell.action().isEnforceable() && cell.watchdog().isCounted()
+                ? Optional.of(left.isNegative() ? Duration.ZERO : left)
+                : Optional.empty();
     }
 
     static SshFenceSpec sshSpec(AgentConfig config, Path key) {
@@ -144,6 +160,7 @@ public final class LocalEffects {
             freezer.watch(() -> FreezeSupport.obstacle(config, natives, record.get()), FREEZE_CHECK);
         }
         agedClaims.load(inbox);
+        deviceMemory.load(inbox);
         cluster.start();
         fencer.ifPresent(SshFencer::warmUp);
         power.start();
@@ -204,6 +221,8 @@ public final class LocalEffects {
             power.look(c);
         } else if (command instanceof LocalCommand.EndPower c) {
             power.end(c);
+        } else if (command instanceof LocalCommand.StoreDeviceMemory c) {
+            deviceMemory.store(c.memory());
         } else if (command instanceof LocalCommand.ProbeSsh c) {
             fencer.ifPresent(ssh -> ssh.probe(c.host()));
         } else if (command instanceof LocalCommand.FenceBySsh c) {

@@ -22,14 +22,18 @@ import java.util.stream.Stream;
  *
  * @param history the revisions that led to it, oldest first
  * @param recoveryDefaults those of the release that made the cell, so that no upgrade changes what its file means
+ * @param switchesOn whether the cell was made with {@code power.switchOn} as its default
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-record AppliedFile(String text, List<Revision> history, Map<String, Object> recoveryDefaults) {
+record AppliedFile(String text, List<Revision> history, Map<String, Object> recoveryDefaults, boolean switchesOn) {
     static final String NAME = ".applied/cell.json";
     static final String PATH = GeneratedFiles.ETC + NAME;
-    static final AppliedFile NONE = new AppliedFile("", List.of(), Map.of());
+    static final AppliedFile NONE = new AppliedFile("", List.of(), Map.of(), false);
     static final AppliedFile NEW_CELL = new AppliedFile(
-            "", List.of(), Map.of("migrationTransport", "tls", "returnVms", "maintenance", "migrateAtShutdown", true));
+            "",
+            List.of(),
+            Map.of("migrationTransport", "tls", "returnVms", "maintenance", "migrateAtShutdown", true),
+            true);
 
     /**
      * One applied change.
@@ -77,8 +81,15 @@ record AppliedFile(String text, List<Revision> history, Map<String, Object> reco
         return CellText.stamp(revision()) + text;
     }
 
-    /** The defaults count only where Quorumfence places the VMs. */
-    CellFile withDefaults(CellFile file) {
+    /** The defaults count only where there are fence devices, and where Quorumfence places the VMs. */
+    CellFile withDefaults(CellFile given) {
+        Settings agent = Settings.of(given.agent());
+        CellFile file = switchesOn && agent.get("power.hosts").isPresent()
+                ? given.withAgent(Settings.NONE
+                        .with("power.switchOn", true)
+                        .under(agent.tree())
+                        .tree())
+                : given;
         return MigrationSteps.placesVms(file.wholeRecovery())
                 ? file.withRecovery(
                         new Settings(recoveryDefaults).under(file.recovery()).tree())
@@ -90,7 +101,8 @@ record AppliedFile(String text, List<Revision> history, Map<String, Object> reco
         return new AppliedFile(
                 text,
                 history,
-                new Settings(recoveryDefaults).with("migrationPlane", plane).tree());
+                new Settings(recoveryDefaults).with("migrationPlane", plane).tree(),
+                switchesOn);
     }
 
     /** False if the other has a change that was applied while this copy's hosts were down. */
@@ -118,7 +130,7 @@ record AppliedFile(String text, List<Revision> history, Map<String, Object> reco
                 .toList();
         String id = (all.size() + 1) + "-" + digest(exists() ? revision() : "", next);
         all.add(new Revision(id, file.machine(), file.source(), replaced));
-        return new AppliedFile(next, all, recoveryDefaults);
+        return new AppliedFile(next, all, recoveryDefaults, switchesOn);
     }
 
     /** The keys that this file would set back although it does not know of their change, each with that change. */

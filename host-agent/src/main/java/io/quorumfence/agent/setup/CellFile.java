@@ -188,6 +188,10 @@ public record CellFile(
         return new CellFile(cell, hosts, storages, capacity, coordinators, port, section, agent, options);
     }
 
+    CellFile withAgent(Map<String, ?> keys) {
+        return new CellFile(cell, hosts, storages, capacity, coordinators, port, recovery, keys, options);
+    }
+
     /** With the keys that stand under {@code coordinator}. */
     Settings wholeRecovery() {
         return Settings.of(recovery)

@@ -37,7 +37,7 @@ final class Redaction {
             requestsPerSecond reserveMemoryMiB rest retryFor returnVms rho role run scope security self selfFence
             severity siblingSsh siblings slowStorage ssh stableFor standIn status storages storm suspect sysrq throttle
             server timeout timeouts tls trigger ttl type vmDisks wait warnAfter watchdog webhook window
-            earlyProof format hangingDisks markOsdsDown network""");
+            earlyProof format hangingDisks markOsdsDown switchOn network""");
 
     private static final Set<String> FENCE_PARAMETERS = words("ip ipaddr ipport lanplus method plug port");
     private static final Set<String> URLS = words("endpoints proxy uri url urls");

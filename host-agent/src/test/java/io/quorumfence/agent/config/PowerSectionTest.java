@@ -89,9 +89,9 @@ class PowerSectionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "fence_redfish, check: 1m, true",
+        "fence_redfish, check: 1m, false",
         "fence_ilo5, check: 1m, true",
-        "fence_redfish, flight: 5s, false",
+        "fence_ilo5, flight: 5s, false",
         "fence_virsh, check: 1m, false",
         "fence_apc, check: 1m, false"
     })
@@ -105,6 +105,17 @@ class PowerSectionTest {
 
         assertThat(ladder.of(H1).exactStatus()).isEqualTo(exact);
         assertThat(ladder.powerFlight()).hasSeconds(5);
+    }
+
+    @Test
+    void hostsStayOffUnlessTheSettingSaysOtherwise() throws Exception {
+        assertThat(read("power: {check: 1m}", Profile.NORMAL).ladder().of(H1).switchOn())
+                .isFalse();
+        assertThat(read("power: {switchOn: true}", Profile.NORMAL)
+                        .ladder()
+                        .of(H1)
+                        .switchOn())
+                .isTrue();
     }
 
     @Test

@@ -170,6 +170,23 @@ class AnyHostTest {
     }
 
     @Test
+    void onlyANewCellSwitchesHostsOnAgainByDefault() throws IOException {
+        String bmc = "agent: {power: {hosts: [{host: h1, levels: [{devices: [{agent: fence_ipmilan}]}]}]}}\n";
+        assertThat(cell.read("h2", "agent.yaml")).doesNotContain("switchOn");
+        apply("h1", FILE + bmc);
+        assertThat(cell.read("h2", "agent.yaml")).contains("switchOn: true");
+        apply("h1", FILE + bmc.replace("{hosts:", "{switchOn: false, hosts:"));
+        assertThat(cell.read("h2", "agent.yaml")).contains("switchOn: false");
+
+        for (String host : ALL) {
+            Path kept = cell.file(host, AppliedFile.NAME);
+            Files.writeString(kept, Files.readString(kept).replace(",\"switchesOn\":true", ""));
+        }
+        apply("h1", FILE + bmc);
+        assertThat(cell.read("h2", "agent.yaml")).as("a cell of release 0.4").doesNotContain("switchOn");
+    }
+
+    @Test
     void lessProtectionIsNamedAndNeedsConsent() throws IOException {
         agrees = false;
         cell.budget = 0;

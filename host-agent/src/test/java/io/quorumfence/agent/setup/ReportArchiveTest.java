@@ -79,7 +79,7 @@ class ReportArchiveTest {
     void plant() throws IOException {
         put("agent.yaml", AGENT);
         put("coordinator.yaml", COORDINATOR);
-        put(AppliedFile.NAME, Json.encode(new AppliedFile("agent:\n" + AGENT.indent(2), List.of(), Map.of())));
+        put(AppliedFile.NAME, Json.encode(new AppliedFile("agent:\n" + AGENT.indent(2), List.of(), Map.of(), false)));
         put("mac.key", "PLANT-mac\n");
         put("tls/host.key", "PLANT-tls\n");
         put("bearer", "PLANT-bearer");

@@ -12,10 +12,10 @@ final class PowerLossMutants {
                         .core("OffStatuses.java", "return firstNs + flightNs;", "return firstNs;")
                         .shownBy("loss-last-writes"),
                 Mutant.of("status-of-another-life", "9")
-                        .core("FenceDevices.java", " && look.number() == looked.look()", "")
+                        .core("FenceDevices.java", "look.number() == looked.look()", "true")
                         .shownBy("loss-stale-status"),
                 Mutant.of("unknown-device-believed", "I1")
-                        .core("FenceDevices.java", "saidOn.contains(host) && !wrong.contains(host)", "true")
+                        .core("DeviceTrust.java", "trusted.contains(host) && !isWrong(host)", "true")
                         .shownBy("loss-unknown-device"),
                 Mutant.of("on-does-not-break-the-row", "9")
                         .core(

@@ -130,7 +130,7 @@ final class PowerMutants {
 
     private static Mutant wrongDevice() {
         return Mutant.of("wrong-device-believed", "I1")
-                .core("FenceDevices.java", "wrong.add(host);", "wrong.remove(host);")
+                .core("DeviceTrust.java", "if (isContradicted(host, off) &&", "if (false &&")
                 .shownBy("POWERWIRED");
     }
 
@@ -138,7 +138,7 @@ final class PowerMutants {
         return Mutant.of("intent-of-who-saw-nothing", "I7")
                 .core(
                         "PowerMethod.java",
-                        "return off ? devices.isBelieved(work.suspect) : devices.hasWitnessed(work);",
+                        "return off ? trust.isBelieved(work.suspect) : devices.hasWitnessed(work);",
                         "return true;")
                 .shownBy("POWERUNSEEN")
                 .coveredBecause("whoever begins anew hands its claims to a sibling")
@@ -158,8 +158,8 @@ final class PowerMutants {
         return Mutant.of("silent-host-is-not-looked-at", "I7")
                 .core(
                         "FenceDevices.java",
-                        "if (silentNs >= s.detector.suspectNs(host) / 2 && !asked) {",
-                        "if (nowNs < 0) {")
+                        "return silentNs >= s.detector.suspectNs(host) / 2 && !asked;",
+                        "return false;")
                 .shownBy("POWER");
     }
 
@@ -167,8 +167,9 @@ final class PowerMutants {
         return Mutant.of("accepted-is-off", "9")
                 .core(
                         "PowerMethod.java",
-                        "statuses.breakRow();",
-                        "statuses.beginRow(-1L << 50); statuses.answered(PowerAnswer.OFF, \"accepted\", nowNs);")
+                        "statusDue = true;",
+                        "statuses.beginRow(-1L << 50); statuses.answered(PowerAnswer.OFF, \"accepted\", nowNs);"
+                                + " statusDue = true;")
                 .core("Ladder.java", "power.mayProve(nowNs)", "true")
                 .shownBy("POWERIDLE");
     }

@@ -1,18 +1,24 @@
 package io.quorumfence.sim.mutant;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What a device's off may pass and what it may not, and the claim that supersedes an intent. */
 final class PowerProofMutants {
     private PowerProofMutants() {}
 
     static List<Mutant> all() {
+        return Stream.concat(ofWaivers().stream(), PowerTrustMutants.all().stream())
+                .toList();
+    }
+
+    private static List<Mutant> ofWaivers() {
         return List.of(
                 Mutant.of("status-gap-always-long", "I7")
-                        .core("PowerMethod.java", "exact ? s", "false ? s")
+                        .core("DeviceTrust.java", "s.config.ladder().of(host).exactStatus() ?", "false ?")
                         .shownBy("off-alone"),
                 Mutant.of("status-gap-always-short", "9")
-                        .core("PowerMethod.java", "exact ? s", "true ? s")
+                        .core("DeviceTrust.java", "s.config.ladder().of(host).exactStatus() ?", "true ?")
                         .shownBy("loss-last-writes"),
                 Mutant.of("off-waits-for-the-hold", "I7")
                         .core("Declarations.java", "onHold && !off", "onHold")
@@ -42,7 +48,7 @@ final class PowerProofMutants {
                         .core("PowerMethod.java", "if (isLookDue(nowNs))", "if (false)")
                         .shownBy("POWERLATER"),
                 Mutant.of("fenced-hosts-keep-their-turn", "I7")
-                        .core("FenceDevices.java", "!record.isOver(entry)", "true")
+                        .core("FenceDevices.java", "entry -> !record.isOver(entry)", "entry -> true")
                         .shownBy("off-five-of-six"),
                 Mutant.of("intent-holds-up-the-proof", "I7")
                         .core("OrphanClaims.java", "(mine && claim", "(claim")

@@ -31,8 +31,8 @@ public final class GuideSettings {
 
     private static FenceLadder bmcs(List<HostId> hosts) {
         Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
-        hosts.forEach(host ->
-                rungs.put(host, new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, true)));
-        return new FenceLadder(rungs, Duration.ofSeconds(5), Duration.ofSeconds(20));
+        hosts.forEach(host -> rungs.put(
+                host, new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, true, true)));
+        return new FenceLadder(rungs, Duration.ofSeconds(5), Duration.ofSeconds(8));
     }
 }

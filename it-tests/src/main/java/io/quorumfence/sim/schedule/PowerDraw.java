@@ -26,10 +26,14 @@ final class PowerDraw {
         Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
         FenceLadder.Span shell = span();
         FenceLadder.Span power = span();
-        for (HostId host : plain.get(0).hosts()) {
-            rungs.put(host, new FenceLadder.Rungs(random.nextInt(5) > 0, shell, power));
-        }
+        List<HostId> powered = plain.get(0).hosts().stream()
+                .filter(host -> random.nextInt(5) > 0)
+                .toList();
         Duration timeout = Duration.ofMillis(1_500 + random.nextLong(4_000));
+        boolean switchOn = random.nextBoolean();
+        for (HostId host : plain.get(0).hosts()) {
+            rungs.put(host, new FenceLadder.Rungs(powered.contains(host), shell, power, false, switchOn));
+        }
         FenceLadder ladder = new FenceLadder(rungs, Duration.ofSeconds(1), timeout);
         return plain.stream().map(one -> one.climbing(ladder)).toList();
     }

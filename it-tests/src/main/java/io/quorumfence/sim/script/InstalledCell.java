@@ -25,6 +25,10 @@ final class InstalledCell {
 
     enum With {
         BMC,
+        /** As in a new cell, hosts are switched on again. */
+        SWITCH_ON,
+        /** The devices' two statuses are 45 s apart. */
+        LONG_GAP,
         FREEZE
     }
 
@@ -35,7 +39,7 @@ final class InstalledCell {
         List<With> with = List.of(options);
         List<CellConfig> configs = DefaultCell.configs(hosts, Profile.NORMAL, SelfFenceAction.STOP_VMS, false).stream()
                 .map(one -> with.contains(With.FREEZE) ? ConfigChange.freezing(one) : one)
-                .map(one -> with.contains(With.BMC) ? one.climbing(bmcs(one.hosts())) : one)
+                .map(one -> with.contains(With.BMC) ? one.climbing(bmcs(one.hosts(), with)) : one)
                 .map(one -> one.hooked(DefaultCell.ENFORCE))
                 .toList();
         stage = new Stage(configs, 42, true);
@@ -52,11 +56,13 @@ final class InstalledCell {
         });
     }
 
-    private static FenceLadder bmcs(List<HostId> hosts) {
+    private static FenceLadder bmcs(List<HostId> hosts, List<With> with) {
+        boolean exact = !with.contains(With.LONG_GAP);
+        boolean switchOn = with.contains(With.SWITCH_ON);
         Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
-        hosts.forEach(host ->
-                rungs.put(host, new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, true)));
-        return new FenceLadder(rungs, Duration.ofSeconds(5), Duration.ofSeconds(20)).waitingForLease(true);
+        hosts.forEach(host -> rungs.put(
+                host, new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, exact, switchOn)));
+        return new FenceLadder(rungs, Duration.ofSeconds(exact ? 5 : 45), Duration.ofSeconds(20)).waitingForLease(true);
     }
 
     SimHost h(int number) {

@@ -25,7 +25,13 @@ final class PowerLossAttacks {
     private PowerLossAttacks() {}
 
     static List<Attack> all() {
-        return Stream.concat(losses().stream(), PowerProofAttacks.all().stream())
+        return Stream.of(
+                        losses(),
+                        PowerProofAttacks.all(),
+                        DeviceTrustAttacks.all(),
+                        OffPeerAttacks.all(),
+                        SwitchOnAttacks.all())
+                .flatMap(List::stream)
                 .toList();
     }
 

@@ -12,12 +12,15 @@ import java.util.stream.IntStream;
 final class PowerProofAttacks {
     /** From the power loss until the VM runs again. */
     private static final long FAST_MS = 4_500;
+    /** On hold, the device has to report off for 30 s, and is asked every 3 s. */
+    private static final long ON_HOLD_MS = FAST_MS + 33_000;
 
     private PowerProofAttacks() {}
 
     static List<Attack> all() {
         return List.of(
                 attack("off-alone", "h1 loses its power", 3, cell -> lose(cell, 1, FAST_MS)),
+                attack("loss-one-change", "the same on slow storage", 3, PowerProofAttacks::oneChange),
                 attack("off-two-of-three", "two hosts lose their power", 3, cell -> lose(cell, 2, FAST_MS)),
                 attack("off-three-of-five", "both survivors are unfit", 5, cell -> lose(cell, 3, FAST_MS)),
                 attack("off-five-of-six", "all that would ask h1's BMC die too", 6, cell -> lose(cell, 5, 2 * FAST_MS)),
@@ -25,7 +28,13 @@ final class PowerProofAttacks {
                 attack("off-on-hold", "the cell is on hold", 3, PowerProofAttacks::onHold),
                 attack("off-later-on-hold", "h1 is cut off long before it goes off", 3, PowerProofAttacks::laterOnHold),
                 attack("off-but-seen", "the BMC is wrong, and one peer hears h1", 4, PowerProofAttacks::seen),
-                attack("off-only-once", "the BMC answers only once, on hold", 3, PowerProofAttacks::onlyOnce),
+                InstalledCell.attack(
+                        "off-only-once",
+                        "the device fails before its second status, on hold",
+                        3,
+                        PowerProofAttacks::onlyOnce,
+                        InstalledCell.With.BMC,
+                        InstalledCell.With.LONG_GAP),
                 attack("intent-holder-away", "the holder's agent ends after its off", 3, PowerProofAttacks::holderAway),
                 attack("intent-holder-dead", "the holder dies, and no BMC answers", 5, PowerProofAttacks::holderDead),
                 attack(
@@ -49,6 +58,17 @@ final class PowerProofAttacks {
         cell.stage.must(cell.stage.cell.power.sent == 0, "I5", "an off was sent");
     }
 
+    /** Both statuses are in before h1 is a suspect. */
+    private static void oneChange(InstalledCell cell) {
+        Stage stage = cell.stage;
+        SlowStorageAttacks.slowDown(stage, 250);
+        long version = stage.record().version();
+        stage.powerOff(1);
+        DefaultCell.mustBeProven(stage, 1, 9_000);
+        stage.must(stage.record().version() == version + 1, "I7", "claim and proof took more than one change");
+        cell.mustMove(1, 5_000);
+    }
+
     private static void agentAway(InstalledCell cell) {
         cell.h(3).agent.stop();
         cell.run(20_000);
@@ -58,14 +78,14 @@ final class PowerProofAttacks {
 
     private static void onHold(InstalledCell cell) {
         cell.hold(900_000);
-        lose(cell, 1, FAST_MS);
+        lose(cell, 1, ON_HOLD_MS);
     }
 
     private static void laterOnHold(InstalledCell cell) {
         cell.hold(900_000);
         cell.stage.isolate(1, 1);
         cell.mustKeepVms(30_000, 1);
-        lose(cell, 1, FAST_MS + 2_000);
+        lose(cell, 1, ON_HOLD_MS + 2_000);
     }
 
     /** On hold, h1's entry names the BMC of h4, which is off. */
@@ -88,16 +108,20 @@ final class PowerProofAttacks {
         cell.hold(900_000);
         cell.run(30_000);
         stage.cell.power.silent.clear();
-        stage.must(stage.await(5_000, () -> stage.isClaimed(1)), "I7", "h1 is not claimed");
+        stage.must(stage.await(ON_HOLD_MS + 20_000, () -> stage.isClaimed(1)), "I7", "h1 is not claimed");
         stage.cell.power.silent.add(cell.h(1).id);
-        cell.run(25_000);
+        cell.run(40_000);
         stage.must(!stage.isProven(1), "I5", "one status has let another method pass the hold");
         stage.must(!stage.isClaimed(1), "I7", "the claim outlasts the report of the BMC");
     }
 
     private static Claim intent(InstalledCell cell) {
+        cell.stage.isolate(1, 1);
+        return awaitIntent(cell);
+    }
+
+    static Claim awaitIntent(InstalledCell cell) {
         Stage stage = cell.stage;
-        stage.isolate(1, 1);
         boolean intended = stage.await(
                 15_000,
                 () -> stage.claimOn(1)

@@ -382,7 +382,8 @@ public final class Oracle {
         if (cell.gated && !host.keeper.isBounded() && !host.resetting && host.keeper.isFeeding()) {
             broken("I3", host.vms.all() + " on " + host.id + " without an expiry at its keeper");
         }
-        long sign = sightings.any(host.index);
+        // Rule 30: a member that is off can prove nothing, so its device is a witness in its place.
+        long sign = Math.max(sightings.any(host.index), cell.power.allPeersOffNs(host));
         long last = Math.max(sign, armedLateNs.getOrDefault(host, Sightings.NEVER));
         if (isAlone(host)) {
             aloneNs.put(host, cell.time.nowNs());

@@ -10,6 +10,7 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.record.CellRecord;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,9 @@ final class PowerWatch {
 
     /** Claims under which a device took the power of a host that had it. */
     final Set<FenceToken> cut = new HashSet<>();
+
+    /** By sender and claim: the incarnation that an off was meant for. */
+    private final Map<List<Object>, Incarnation> sentOff = new HashMap<>();
 
     PowerWatch(SimCell cell, Oracle oracle) {
         this.cell = cell;
@@ -48,6 +52,7 @@ final class PowerWatch {
     /** A process is about to ask a device. */
     void begins(SimHost by, LocalCommand.RunPower command) {
         SimHost target = cell.host(command.suspect());
+        claim(command.token()).ifPresent(claim -> sentOff.put(List.of(by.id, claim.token()), claim.incarnation()));
         if (!isHeld(command.token(), by)) {
             oracle.broken("POWER", by.id + " switches " + target.id + " off, and the record shows no intent of it");
         }
@@ -76,6 +81,21 @@ final class PowerWatch {
                 .filter(claim -> life.isRebornFrom(claim.incarnation()))
                 .isPresent();
         return reborn || record == null || record.exemption(vm).isEmpty();
+    }
+
+    /** A host is switched on only by a host that sent it an off, at most once for that off, and after the proof. */
+    void switchesOn(SimHost by, SimHost target, FenceToken token) {
+        CellRecord record = oracle.latest();
+        Incarnation life = sentOff.remove(List.of(by.id, token));
+        boolean proven = life != null
+                && record != null
+                && (!record.isJoined(target.id, life)
+                        || record.standingClaimOn(target.id, life)
+                                .filter(Claim::isProven)
+                                .isPresent());
+        if (!proven || !by.config.ladder().of(target.id).switchOn()) {
+            oracle.broken("POWER", by.id + " switches " + target.id + " on under token " + token);
+        }
     }
 
     /** An off reaches the host, whatever life it has by now. */

@@ -185,6 +185,7 @@ public final class SimAgent {
         if (!host.agedClaims.isEmpty()) {
             offer(new LocalObservation.AgedClaimsLoaded(host.agedClaims));
         }
+        host.cell.power.agentStarted(host);
         left.released.forEach((vm, saidNs) -> offer(new LocalObservation.VmReleased(vm, saidNs)));
         offer(() -> host.vms.listed(0));
         host.disks.describe();

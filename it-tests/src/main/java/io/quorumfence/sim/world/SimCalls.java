@@ -35,7 +35,7 @@ public final class SimCalls {
                 c.work(),
                 id -> new RequestObservation.OpinionAsked(id, asker.id, c.suspect(), c.life()),
                 reply -> reply instanceof ReplyCommand.ReplyOpinion o
-                        ? new PeerObservation.OpinionGiven(c.peer(), c.work(), o.opinion())
+                        ? new PeerObservation.OpinionGiven(c.peer(), c.work(), o.opinion(), o.distrustsDevice())
                         : new PeerObservation.PeerCallFailed(c.peer(), c.work(), "refused"));
     }
 

@@ -118,6 +118,8 @@ public final class SimEffects {
             cell.power.lookAt(host, c);
         } else if (command instanceof LocalCommand.EndPower c) {
             cell.power.end(host, c);
+        } else if (command instanceof LocalCommand.StoreDeviceMemory c) {
+            cell.power.store(host, c.memory());
         } else if (command instanceof LocalCommand.ActOnHost c) {
             act(host, c);
         } else if (command instanceof LocalCommand.StoreAgedClaims c) {

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.model.DeviceMemory;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PowerAction;
@@ -11,8 +12,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The fence devices of the cell, one a host, and the processes that ask them. A process outlives its agent and dies
@@ -50,8 +54,16 @@ public final class SimPower {
     private final Set<List<Object>> ended = new HashSet<>();
 
     private final Set<SimHost> switchedOff = new HashSet<>();
-    /** By host, agent process and peer: the peer's device has reported it on while that agent could see it. */
-    private final Set<List<Object>> trusted = new HashSet<>();
+    /** By host and peer: the peer's device has reported it on while the host's agent could see it. */
+    private final Set<List<HostId>> trusted = new HashSet<>();
+    /** By host and peer: when the device last told the host, truthfully, that the peer is off. */
+    private final Map<List<HostId>, Long> foundOffNs = new HashMap<>();
+    /** By host: what its agents keep on the local disk. */
+    private final Map<HostId, DeviceMemory> memories = new HashMap<>();
+    /** By host: {@link #wired} when its agent started. It stands for the devices' settings. */
+    private final Map<HostId, Map<HostId, HostId>> settings = new HashMap<>();
+    /** The hosts that were reported off while they had power. */
+    private final Set<HostId> belied = new HashSet<>();
 
     /** By device: when the last call whose answer was lost times out. */
     private final Map<HostId, Long> unansweredUntilNs = new HashMap<>();
@@ -64,6 +76,12 @@ public final class SimPower {
     public final Set<HostId> unroutable = new HashSet<>();
     /** Whose device is really asked under a host's name: a wrong line in the configuration. */
     public final Map<HostId, HostId> wired = new HashMap<>();
+    /** These hosts' devices report off, whatever the power. */
+    public final Set<HostId> lying = new HashSet<>();
+    /** How long the answer about a silent host is on its way. */
+    public long answerNs;
+    /** Whether agents check the devices periodically. */
+    public boolean isChecked = true;
     /** Shares of the calls: the answer is lost; an error though it works; accepted and nothing done; late. */
     double lost;
 
@@ -85,6 +103,8 @@ public final class SimPower {
     public int sent;
 
     public int cuts;
+    /** Ons that left for a device. */
+    public int ons;
 
     SimPower(SimCell cell, long seed) {
         this.cell = cell;
@@ -175,8 +195,14 @@ public final class SimPower {
             return;
         }
         if (child.command.action() == PowerAction.STATUS) {
-            boolean off = !target.powered;
-            back(child, off ? PowerAnswer.OFF : PowerAnswer.ON);
+            back(child, saidOf(child.command.suspect()));
+            return;
+        }
+        if (child.command.action() == PowerAction.ON) {
+            cell.oracle.power.switchesOn(child.on, target, child.command.token());
+            ons++;
+            switchOn(target);
+            back(child, PowerAnswer.ACCEPTED);
             return;
         }
         long flight = child.on.config.ladder().powerFlight().toNanos();
@@ -249,9 +275,42 @@ public final class SimPower {
                         c.work(), c.attempt(), c.action(), answer, "simulated " + answer)));
     }
 
+    void store(SimHost host, DeviceMemory memory) {
+        memories.put(host.id, memory);
+        memory.distrusted().stream()
+                .filter(peer -> !belied.contains(peer))
+                .forEach(peer -> cell.oracle.broken(
+                        "POWER", host.id + " distrusts the device of " + peer + ", which never lied"));
+    }
+
+    /** What was kept of a device counts only while its settings are the same. */
+    void agentStarted(SimHost host) {
+        Map<HostId, HostId> before = Objects.requireNonNullElse(settings.put(host.id, Map.copyOf(wired)), Map.of());
+        UnaryOperator<Set<HostId>> unchanged = hosts -> hosts.stream()
+                .filter(peer -> Objects.equals(before.get(peer), wired.get(peer)))
+                .collect(Collectors.toSet());
+        DeviceMemory kept = memories.computeIfPresent(
+                host.id,
+                (id, all) -> new DeviceMemory(unchanged.apply(all.trusted()), unchanged.apply(all.distrusted())));
+        if (kept != null) {
+            host.agent.offer(new EffectObservation.DeviceMemoryLoaded(kept));
+        }
+    }
+
+    /** The last time at which every other member was off, as far as the host has asked. */
+    long allPeersOffNs(SimHost host) {
+        return foundOffNs.isEmpty()
+                ? Sightings.NEVER
+                : host.config.hosts().stream()
+                        .filter(peer -> !peer.equals(host.id))
+                        .mapToLong(peer -> foundOffNs.getOrDefault(List.of(host.id, peer), Sightings.NEVER))
+                        .min()
+                        .orElse(Sightings.NEVER);
+    }
+
     /** A look in quiet times, at a process's start and then every so often. */
     void look(SimHost from, int process) {
-        if (from.agent.process() != process || from.agent.state() == null) {
+        if (from.agent.process() != process || from.agent.state() == null || !isChecked) {
             return;
         }
         boolean any = false;
@@ -260,7 +319,7 @@ public final class SimPower {
                 any = true;
                 PowerAnswer answer = saidOf(host);
                 if (answer == PowerAnswer.ON) {
-                    trustOnceSeen(from, process, cell.host(host));
+                    trustOnceSeen(from, cell.host(host));
                 }
                 from.agent.offer(new EffectObservation.PowerChecked(
                         host, answer != PowerAnswer.UNKNOWN, answer, "simulated " + answer));
@@ -271,11 +330,11 @@ public final class SimPower {
         }
     }
 
-    private void trustOnceSeen(SimHost from, int process, SimHost peer) {
+    private void trustOnceSeen(SimHost from, SimHost peer) {
         long onNs = cell.time.nowNs();
         from.after(from.config.deadlines().suspect().toNanos(), () -> {
             if (from.agent.isResponsive() && cell.oracle.sightings.lastHeard(peer.index, from.index) > onNs) {
-                trusted.add(List.of(from.id, process, peer.id));
+                trusted.add(List.of(from.id, peer.id));
             }
         });
     }
@@ -284,7 +343,7 @@ public final class SimPower {
     boolean reportsOff(SimHost judge, SimHost dead) {
         return saidOf(dead.id) == PowerAnswer.OFF
                 && cell.time.nowNs() >= unansweredUntilNs.getOrDefault(dead.id, 0L)
-                && trusted.contains(List.of(judge.id, judge.agent.process(), dead.id));
+                && trusted.contains(List.of(judge.id, dead.id));
     }
 
     /** A lost answer is a fault until its call times out. This one delayed the proof of a possible witness. */
@@ -298,25 +357,38 @@ public final class SimPower {
 
     private PowerAnswer saidOf(HostId host) {
         SimHost target = cell.host(wired.getOrDefault(host, host));
-        return isSilent(target) ? PowerAnswer.UNKNOWN : target.powered ? PowerAnswer.ON : PowerAnswer.OFF;
+        if (isSilent(target)) {
+            return PowerAnswer.UNKNOWN;
+        }
+        if (target.powered && !lying.contains(host)) {
+            return PowerAnswer.ON;
+        }
+        if (cell.host(host).powered) {
+            belied.add(host);
+        }
+        return PowerAnswer.OFF;
     }
 
     /** A host fell silent. The answer is of any moment between the question and itself, or is lost. */
     void lookAt(SimHost from, LocalCommand.LookAtPower command) {
         int process = from.agent.process();
         from.after(20 * SimCell.MILLI + upTo(200 * SimCell.MILLI), () -> {
-            PowerAnswer answer = saidOf(command.host());
-            if (losesAnswer(from, command.host())) {
-                return;
+            PowerAnswer said = saidOf(command.host());
+            if (said == PowerAnswer.OFF && !cell.host(command.host()).powered) {
+                foundOffNs.put(List.of(from.id, command.host()), cell.time.nowNs());
             }
+            boolean isLost = losesAnswer(from, command.host());
+            PowerAnswer answer = isLost ? PowerAnswer.UNKNOWN : said;
             Runnable deliver = () -> from.agent.run(
                     process,
                     () -> from.agent.offer(new EffectObservation.PowerLooked(
                             command.host(), command.look(), answer, "simulated " + answer)));
             if (holdsLooks) {
                 heldLooks.add(deliver);
+            } else if (isLost) {
+                from.after(from.config.ladder().powerTimeout().toNanos(), deliver);
             } else {
-                from.after(upTo(chance(late) ? 5_000 * SimCell.MILLI : 50 * SimCell.MILLI), deliver);
+                from.after(answerNs + upTo(chance(late) ? 5_000 * SimCell.MILLI : 50 * SimCell.MILLI), deliver);
             }
         });
     }

@@ -1,6 +1,7 @@
 package io.quorumfence.model.command;
 
 import io.quorumfence.model.AgedClaim;
+import io.quorumfence.model.DeviceMemory;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -78,6 +79,9 @@ public sealed interface LocalCommand extends Command {
             claims = List.copyOf(claims);
         }
     }
+
+    /** Replaces the file on the local disk. It has no answer, and a write that fails is repeated. */
+    record StoreDeviceMemory(DeviceMemory memory) implements LocalCommand {}
 
     /**
      * Keep on tmpfs that every claim on this life with a token below this one is spent: a shell that comes late for one

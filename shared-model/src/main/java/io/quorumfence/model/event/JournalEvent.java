@@ -97,6 +97,19 @@ public sealed interface JournalEvent {
     /** No off of this claim is under way any more; the record says so. */
     record PowerAbandoned(FenceToken token, HostId suspect) implements JournalEvent {}
 
+    /** The host's fence devices reported this incarnation off, and it was heard afterwards. */
+    record DeviceDistrusted(HostId host, Incarnation life) implements JournalEvent {}
+
+    record DistrustCleared(HostId host, String by, String why) implements JournalEvent {}
+
+    /** The first of a series of renewals that rest on these members' fence devices. */
+    record LeaseRenewedByDevices(HostId host, List<HostId> off) implements JournalEvent {}
+
+    /** This host has sent an on to the devices with which it had switched that host off. */
+    record HostSwitchedOn(HostId host, boolean accepted, String evidence) implements JournalEvent {}
+
+    record HostLeftOff(HostId host, String why) implements JournalEvent {}
+
     record AbsenceProven(FenceToken token, HostId suspect, Incarnation life, Proof proof) implements JournalEvent {}
 
     record ClaimSeen(FenceToken token, HostId suspect, Incarnation life, String stage) implements JournalEvent {}

@@ -147,8 +147,8 @@ public enum AlertCode implements Message {
             "Give it a working watchdog and an action that stops VMs. qf-agent doctor shows what is missing."),
     POWER_DEVICE(
             "power-device",
-            "A fence device failed, or reports a running host as off.",
-            "Check its address and credentials, then run qf-agent power status HOST on every host."),
+            "A fence device failed, is too slow, or has reported a running host as off.",
+            "Check its address and credentials with qf power check. After a wrong report, run qf power trust HOST."),
     REBOOT_HALTED(
             "reboot-halted",
             "qf cell reboot has halted or was killed, and may have left a host half upgraded.",

@@ -1,5 +1,6 @@
 package io.quorumfence.model.observation;
 
+import io.quorumfence.model.DeviceMemory;
 import io.quorumfence.model.DiskLook;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
@@ -131,6 +132,9 @@ public sealed interface EffectObservation extends Observation {
      * @param answer what they say of the host's power
      */
     record PowerChecked(HostId host, boolean ok, PowerAnswer answer, String detail) implements EffectObservation {}
+
+    /** What an earlier process, of any boot, kept by StoreDeviceMemory of devices whose settings are unchanged. */
+    record DeviceMemoryLoaded(DeviceMemory memory) implements EffectObservation {}
 
     /** What the devices of a silent host said to LookAtPower. */
     record PowerLooked(HostId host, long look, PowerAnswer answer, String detail) implements EffectObservation {}

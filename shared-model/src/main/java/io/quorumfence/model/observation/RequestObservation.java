@@ -152,6 +152,9 @@ public sealed interface RequestObservation extends Observation {
     /** Operator: switch this host's reaction on or off. Asks nobody, so it works without a quorum. */
     record ReactionAsked(ReplyId reply, boolean on, String by) implements RequestObservation {}
 
+    /** Operator: the fence devices of this host are repaired, and may earn trust again. */
+    record DeviceTrustAsked(ReplyId reply, HostId host, String by, String why) implements RequestObservation {}
+
     /** Operator: keep the lease for so long from now, and fence no peer. 0 releases the hold. */
     record HoldAsked(ReplyId reply, long forMs, String by) implements RequestObservation {}
 

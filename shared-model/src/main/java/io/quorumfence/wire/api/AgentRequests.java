@@ -117,6 +117,11 @@ public final class AgentRequests {
             @Size(max = REASON_MAX) String by,
             @Size(max = REASON_MAX) String why) {}
 
+    /** {@code /v1/hosts/{host}/power/trust}: ends the distrust of that host's fence devices. */
+    public record DeviceTrust(
+            @Size(max = REASON_MAX) String by,
+            @Size(max = REASON_MAX) String why) {}
+
     /** {@code /v1/hosts/{host}/confirm-dead}. Both texts must fit into the proof's line of evidence. */
     public record ConfirmDead(
             HostId host,

@@ -95,6 +95,8 @@ public final class AgentResponses {
     /** The status shows when an accepted hold is in force. */
     public record Hold(boolean accepted) {}
 
+    public record DeviceTrust(HostId host, boolean wasDistrusted) {}
+
     public record Released(HostId host, boolean released) {}
 
     /** The agent accepted a death confirmation. The record shows whether it leads to a proof. */

@@ -46,7 +46,18 @@ public final class PeerMessages {
 
     public record OpinionRequest(long v, HostId suspect, LifeBody life) {}
 
-    public record OpinionResponse(long v, HostId suspect, LifeBody life, Opinion opinion) {}
+    /** @param distrustsDevice only for an asker that has asked for it, and only if true */
+    @JsonInclude(NON_NULL)
+    public record OpinionResponse(
+            long v,
+            HostId suspect,
+            LifeBody life,
+            Opinion opinion,
+            @Nullable Boolean distrustsDevice) {
+        public OpinionResponse(long v, HostId suspect, LifeBody life, Opinion opinion) {
+            this(v, suspect, life, opinion, null);
+        }
+    }
 
     @JsonInclude(NON_NULL)
     public record PromiseRequest(

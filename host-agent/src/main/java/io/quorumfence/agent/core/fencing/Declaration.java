@@ -12,6 +12,7 @@ import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.MailStage;
 import io.quorumfence.model.Opinion;
 import io.quorumfence.model.PeerMessage;
+import io.quorumfence.model.Proof;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.LocalCommand;
@@ -162,6 +163,9 @@ final class Declaration {
     // --- step 2: second opinions
 
     void opinionGiven(PeerObservation.OpinionGiven given, long nowNs, Out out) {
+        if (given.distrustsDevice()) {
+            known.devices.trust.peerDistrusts(work.suspect, work.life);
+        }
         if (work.stage == FenceWork.Stage.OPINIONS) {
             opinions.put(given.peer(), given.opinion());
             answered.add(given.peer());
@@ -217,6 +221,15 @@ final class Declaration {
     // --- step 3: the claim
 
     private void claim(long nowNs, Out out) {
+        Optional<Proof> proof = takeOverFrom == null ? ladder.proofBeforeClaim(nowNs) : Optional.empty();
+        if (proof.isPresent()) {
+            work.enter(FenceWork.Stage.PROVING, nowNs);
+            s.replica.submit(
+                    new RecordChange.OpenProven(known.storm.claim(work.suspect, work.life, nowNs), proof.get()),
+                    new FenceRequest.ProvenClaimWanted(work.suspect, work.id),
+                    nowNs);
+            return;
+        }
         RecordChange change;
         if (takeOverFrom != null) {
             Optional<Claim> open = s.record().orElseThrow().openClaimOn(work.suspect, work.life);
@@ -254,6 +267,13 @@ final class Declaration {
                     ? "waiting for its fence device to report off again"
                     : "waiting for its lease to expire";
         }
+    }
+
+    void provenClaimDecided(CellRecord record, Out out) {
+        releaseLock(out);
+        ended = true;
+        record.standingClaimOn(work.suspect, work.life)
+                .ifPresent(claim -> out.event(new JournalEvent.ClaimDecided(claim.token(), work.suspect, work.life)));
     }
 
     void claimRefused(RegisterOutcome.Refused refused, long nowNs, Out out) {

@@ -183,6 +183,11 @@ final class Declarations {
                 .collect(Collectors.toSet());
     }
 
+    /** Whether this host works on the suspect under a decided claim. */
+    boolean hasClaimOn(HostId suspect) {
+        return on(suspect).filter(declaration -> declaration.work.token != null).isPresent();
+    }
+
     boolean isEmpty() {
         return bySuspect.isEmpty();
     }

@@ -2,127 +2,134 @@ package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
-import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.network.PeerView;
-import io.quorumfence.agent.core.storage.Lane;
-import io.quorumfence.agent.core.storage.Sighting;
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PowerAnswer;
-import io.quorumfence.model.StorageId;
+import io.quorumfence.model.Proof;
+import io.quorumfence.model.ProofLevel;
+import io.quorumfence.model.Rung;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.observation.EffectObservation.PowerChecked;
 import io.quorumfence.model.observation.EffectObservation.PowerLooked;
+import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * What status queries outside a claim show about the fence devices. A device that reports off for an incarnation that
- * is heard afterwards belongs to another host, and is not used until it reports on. A device that never reported on
- * for a running host is trusted only after an off that this host sent.
+ * The status queries outside a claim: periodic checks, and those about a silent host. The latter can complete a proof
+ * before any claim is made. {@link DeviceTrust} says how far the answers count.
  */
 final class FenceDevices {
-    /** @param lastBeatNs by storage: when this host read the last beat that can be from before the answer */
-    private record SaidOff(Incarnation life, long sinceNs, Map<StorageId, Long> lastBeatNs) {}
-
     /**
      * The life is that of when it was asked: an answer may be of any moment since then.
      *
      * @param endNs when it was answered, or else when it times out
      */
-    private record Look(long number, Incarnation life, long askedNs, long offNs, long endNs) {}
+    private record Look(long number, Incarnation life, long askedNs, long endNs) {}
+
+    /**
+     * Answers that said off, with no other between them.
+     *
+     * @param askedNs when the first was asked
+     * @param spanNs from the first answer until the last was asked
+     * @param isSettled neither a hold nor a restart of the device calls for a longer row
+     */
+    private record OffRow(
+            Incarnation life,
+            long askedNs,
+            long firstNs,
+            long lastNs,
+            long spanNs,
+            boolean isSettled,
+            String evidence) {}
 
     /** A controller has few sessions: so many hosts ask at once: those that follow in the configuration. */
     private static final int LOOKERS_MAX = 4;
 
-    /** How many suspicion times after an answer a sign of the host still belongs to it. */
-    private static final int SOON = 5;
+    final DeviceTrust trust;
 
-    /** When the device said on, until the host is seen. */
-    private final Map<HostId, Long> saidOnNs = new HashMap<>();
+    private final FencingContext s;
+    private final SuspectLeases leases;
+    private final HostSigns signs;
 
-    private final Set<HostId> saidOn = new HashSet<>();
-    private final Map<HostId, SaidOff> saidOff = new HashMap<>();
-    private final Set<HostId> wrong = new HashSet<>();
-    /** What this host asked because another one fell silent. */
+    /** What this host last asked because another one is silent. */
     private final Map<HostId, Look> silent = new HashMap<>();
 
+    private final Map<HostId, OffRow> rows = new HashMap<>();
+    /** By host: its incarnation at the last periodic check. */
+    private final Map<HostId, Optional<Incarnation>> checkedLives = new HashMap<>();
+    /** By host: the incarnation for which its devices were asked so that they could earn trust. */
+    private final Map<HostId, Incarnation> triedLives = new HashMap<>();
     /** By host: what its devices lacked at the last check; empty when nothing. */
     private final Map<HostId, String> trouble = new TreeMap<>();
 
-    private final FencingContext s;
+    private boolean asksOnce;
 
-    FenceDevices(FencingContext s) {
+    FenceDevices(FencingContext s, SuspectLeases leases) {
         this.s = s;
+        this.leases = leases;
+        signs = new HostSigns(s);
+        trust = new DeviceTrust(s, signs);
     }
 
     void copyFrom(FenceDevices from) {
-        saidOnNs.putAll(from.saidOnNs);
-        saidOn.addAll(from.saidOn);
-        saidOff.putAll(from.saidOff);
-        wrong.addAll(from.wrong);
+        trust.copyFrom(from.trust);
         silent.putAll(from.silent);
+        rows.putAll(from.rows);
+        checkedLives.putAll(from.checkedLives);
+        triedLives.putAll(from.triedLives);
         trouble.putAll(from.trouble);
+        asksOnce = from.asksOnce;
+    }
+
+    /** Asks only once in a silence and doubts no answer, as earlier releases did. */
+    void askOnce() {
+        asksOnce = true;
+    }
+
+    boolean asksOnce() {
+        return asksOnce;
     }
 
     void checked(PowerChecked checked, long nowNs) {
+        HostId host = checked.host();
         // A busy BMC drops a query now and then, so a device that worked must fail twice in a row.
-        if (checked.ok() || !trouble.remove(checked.host(), "")) {
-            trouble.put(checked.host(), checked.ok() ? "" : checked.detail());
+        if (checked.ok() || !trouble.remove(host, "")) {
+            trouble.put(host, checked.ok() ? "" : checked.detail());
         }
-        if (checked.answer() == PowerAnswer.ON) {
-            saidOnNs.put(checked.host(), nowNs);
-            heardOn(checked.host());
-        } else if (checked.answer() == PowerAnswer.OFF) {
-            life(checked.host()).ifPresent(life -> heardOff(checked.host(), life, nowNs));
+        // The core does not know when the check began, so an incarnation that has just joined may be later.
+        Optional<Incarnation> life = signs.life(host);
+        Optional<Incarnation> before = checkedLives.put(host, life);
+        boolean isNew = before != null && !before.equals(life) && nowNs - s.replica.watchedSinceNs(host) < timeoutNs();
+        answered(host, life.filter(any -> !isNew), checked.answer(), nowNs);
+    }
+
+    /** Takes the answer to any status query. */
+    void answered(HostId host, Optional<Incarnation> life, PowerAnswer answer, long nowNs) {
+        if (!asksOnce || answer != PowerAnswer.UNKNOWN) {
+            trust.answered(host, life, answer, nowNs);
+        }
+        if (answer == PowerAnswer.ON) {
+            forget(host);
         }
     }
 
-    private void heardOff(HostId host, Incarnation life, long nowNs) {
-        saidOnNs.remove(host);
-        SaidOff before = saidOff.get(host);
-        if (before == null || !before.life().equals(life)) {
-            saidOff.put(host, new SaidOff(life, nowNs, Map.of()));
-        }
-    }
-
-    /** Later by a suspicion time: what was on its way when the power went is no contradiction. */
-    void progress(long nowNs) {
-        if (saidOnNs.isEmpty() && saidOff.isEmpty()) {
-            return;
-        }
-        long window = s.timing.suspectNs();
-        saidOnNs.values().removeIf(onNs -> nowNs - onNs > SOON * window);
-        saidOnNs.forEach((host, onNs) -> {
-            if (!saidOn.contains(host) && isSeenSince(host, onNs - window)) {
-                saidOn.add(host);
-            }
-        });
-        saidOff.replaceAll(this::withLastBeats);
-        saidOff.forEach((host, off) -> {
-            if (isContradicted(host, off)) {
-                wrong.add(host);
-            }
-        });
-    }
-
-    /**
-     * A host that has been silent on both planes for half a suspicion time is looked at, once in a silence: asking
-     * touches nothing, and of a host without power the flight time then runs while it becomes a suspect and is claimed.
-     */
-    void lookAtSilent(long nowNs, Out out) {
+    /** @param isClaimed whether this host has a claim on a host, under which it asks the devices anyway */
+    void progress(Predicate<HostId> isClaimed, long nowNs, Out out) {
+        trust.progress(nowNs, out);
         if (s.config.ladder().hosts().isEmpty() || s.config.reaction().shadow() || !s.lease.lives(nowNs)) {
             return;
         }
@@ -130,32 +137,77 @@ final class FenceDevices {
         for (PeerView peer : s.peers.all()) {
             HostId host = peer.host();
             FenceLadder.Rungs rungs = s.config.ladder().of(host);
-            boolean quiet = nowNs - peer.lastSignNs() >= s.timing.suspectNs() / 2;
-            if (!quiet || !rungs.powered() || !rungs.power().after().isZero() || !isNear(host, record)) {
-                continue;
-            }
-            HostEntry entry = record.hosts().get(host);
+            HostEntry entry = rungs.powered() ? record.hosts().get(host) : null;
             if (entry == null || entry.gone()) {
                 continue;
             }
-            long silentNs = Math.min(
-                    s.detector.networkAge(host, nowNs), s.detector.storageAge(host, entry.incarnation(), nowNs));
-            Look last = silent.get(host);
-            boolean asked = last != null && nowNs - last.askedNs() <= silentNs;
-            if (silentNs >= s.detector.suspectNs(host) / 2 && !asked) {
-                long endNs = nowNs + s.config.ladder().powerTimeout().toNanos();
-                Look look = new Look(s.nextId(), entry.incarnation(), nowNs, Timing.NEVER, endNs);
-                silent.put(host, look);
-                out.command(new LocalCommand.LookAtPower(host, look.number()));
+            if (nowNs - peer.lastSignNs() < s.timing.suspectNs() / 2) {
+                tryUnjudged(entry, out);
+            } else if (rungs.power().after().isZero() && isNear(host, record)) {
+                if (isFirstLookDue(entry, nowNs)) {
+                    forget(host);
+                    look(entry, nowNs, out);
+                } else if (isNextLookDue(entry, nowNs) && !record.isOver(entry) && !isClaimed.test(host)) {
+                    look(entry, nowNs, out);
+                }
             }
         }
+    }
+
+    /** Periodic checks are far apart, so a device need not wait for the next one to earn trust. */
+    private void tryUnjudged(HostEntry entry, Out out) {
+        HostId host = entry.host();
+        if (!asksOnce
+                && !trust.isJudged(host)
+                && checkedLives.containsKey(host)
+                && !entry.incarnation().equals(triedLives.put(host, entry.incarnation()))) {
+            out.command(new LocalCommand.LookAtPower(host, s.nextId()));
+        }
+    }
+
+    /**
+     * A host that has been silent on both planes for half a suspicion time is looked at: asking touches nothing, and of
+     * a host without power the flight time then runs while it becomes a suspect.
+     */
+    private boolean isFirstLookDue(HostEntry entry, long nowNs) {
+        HostId host = entry.host();
+        long silentNs =
+                Math.min(s.detector.networkAge(host, nowNs), s.detector.storageAge(host, entry.incarnation(), nowNs));
+        Look last = silent.get(host);
+        boolean asked = last != null && nowNs - last.askedNs() <= silentNs;
+        return silentNs >= s.detector.suspectNs(host) / 2 && !asked;
+    }
+
+    /** A row goes on until it is a proof, and is kept fresh while the host is a suspect. */
+    private boolean isNextLookDue(HostEntry entry, long nowNs) {
+        HostId host = entry.host();
+        OffRow row = row(host, entry.incarnation()).orElse(null);
+        Look last = silent.get(host);
+        if (asksOnce || row == null || last == null || !trust.isBelieved(host)) {
+            return false;
+        }
+        long gapNs = trust.statusGapNs(host);
+        if (row.isSettled() && row.spanNs() < gapNs) {
+            return nowNs >= Math.max(last.endNs(), row.firstNs() + gapNs);
+        }
+        return nowNs >= last.endNs() + s.timing.suspectNs() && (!row.isSettled() || s.detector.isSuspected(host));
+    }
+
+    private void look(HostEntry entry, long nowNs, Out out) {
+        Look look = new Look(s.nextId(), entry.incarnation(), nowNs, nowNs + timeoutNs());
+        silent.put(entry.host(), look);
+        out.command(new LocalCommand.LookAtPower(entry.host(), look.number()));
+    }
+
+    private long timeoutNs() {
+        return s.config.ladder().powerTimeout().toNanos();
     }
 
     /** Only the device can help against this suspect, so it is asked a suspicion time after its last answer. */
     void lookAgain(HostId host, long nowNs) {
         Look last = silent.get(host);
         if (last != null
-                && !reportedOffLately(host, last.life(), nowNs)
+                && (row(host, last.life()).isEmpty() || !trust.isBelieved(host))
                 && nowNs - last.endNs() >= s.timing.suspectNs()) {
             silent.remove(host);
         }
@@ -176,40 +228,58 @@ final class FenceDevices {
     }
 
     void looked(PowerLooked looked, long nowNs) {
-        Look look = silent.get(looked.host());
-        if (looked.answer() == PowerAnswer.ON) {
-            heardOn(looked.host());
-        }
-        if (look != null && look.number() == looked.look()) {
-            boolean off = looked.answer() == PowerAnswer.OFF;
-            if (off) {
-                heardOff(looked.host(), look.life(), nowNs);
+        HostId host = looked.host();
+        Optional<Look> asked = Optional.ofNullable(silent.get(host)).filter(look -> look.number() == looked.look());
+        answered(host, asked.map(Look::life), looked.answer(), nowNs);
+        asked.ifPresent(look -> {
+            silent.put(host, new Look(look.number(), look.life(), look.askedNs(), nowNs));
+            if (looked.answer() == PowerAnswer.OFF) {
+                rows.put(host, extended(host, look, looked.detail(), nowNs));
+            } else {
+                forget(host);
             }
-            silent.put(
-                    looked.host(),
-                    new Look(look.number(), look.life(), look.askedNs(), off ? nowNs : Timing.NEVER, nowNs));
-        }
+        });
     }
 
-    /** Since when a device is known to say off of this very life, of which there was no sign since it was asked. */
+    /** During a hold, silence is no evidence, so the device alone has to outlast a passing error. */
+    private OffRow extended(HostId host, Look look, String evidence, long nowNs) {
+        Optional<OffRow> before = row(host, look.life());
+        long firstNs = before.map(OffRow::firstNs).orElse(nowNs);
+        long spanNs = look.askedNs() - firstNs;
+        boolean awaitsHold = !asksOnce && spanNs < DeviceTrust.SETTLE_NS && leases.isOnHold(host, look.life(), nowNs);
+        boolean isSettled = !awaitsHold && !trust.mayHaveRestarted(host);
+        long askedNs = before.map(OffRow::askedNs).orElse(look.askedNs());
+        return new OffRow(look.life(), askedNs, firstNs, nowNs, spanNs, isSettled, evidence);
+    }
+
+    /** The row about this very life, of which there was no sign since the row began. */
+    private Optional<OffRow> row(HostId host, Incarnation life) {
+        return Optional.ofNullable(rows.get(host))
+                .filter(row -> row.life().equals(life) && signs.lastNs(host, life) <= row.askedNs());
+    }
+
+    /** A first half of a proof is none any more. */
+    void forget(HostId host) {
+        rows.remove(host);
+    }
+
+    /** Since when a device is known to say off of this very life. */
     OptionalLong offSince(HostId host, Incarnation life) {
-        Look look = silent.get(host);
-        if (look == null || look.offNs() == Timing.NEVER || !look.life().equals(life)) {
-            return OptionalLong.empty();
-        }
-        return signNs(host, life) <= look.askedNs() ? OptionalLong.of(look.offNs()) : OptionalLong.empty();
+        return row(host, life).filter(OffRow::isSettled).stream()
+                .mapToLong(OffRow::firstNs)
+                .findFirst();
     }
 
     /** Whether a trusted device has reported this incarnation off, and nothing has contradicted it. */
     boolean reportsOff(HostId host, Incarnation life) {
-        return isBelieved(host) && offSince(host, life).isPresent();
+        return trust.isBelieved(host) && offSince(host, life).isPresent();
     }
 
     Map<HostId, Long> reportedOff() {
         Map<HostId, Long> since = new HashMap<>();
-        silent.forEach((host, look) -> {
-            if (life(host).filter(life -> reportsOff(host, life)).isPresent()) {
-                since.put(host, look.offNs());
+        rows.forEach((host, row) -> {
+            if (signs.life(host).filter(life -> reportsOff(host, life)).isPresent()) {
+                since.put(host, row.firstNs());
             }
         });
         return since;
@@ -217,75 +287,24 @@ final class FenceDevices {
 
     /** Only a recent report waives anything. Otherwise each peer in turn would wait for a device that has died. */
     boolean reportedOffLately(HostId host, Incarnation life, long nowNs) {
-        long limitNs = 2 * s.detector.suspectNs(host);
-        return reportsOff(host, life) && nowNs - offSince(host, life).orElseThrow() < limitNs;
+        return recentRow(host, life, nowNs).isPresent();
     }
 
-    private void heardOn(HostId host) {
-        saidOff.remove(host);
-        wrong.remove(host);
-        forget(host);
+    private Optional<OffRow> recentRow(HostId host, Incarnation life, long nowNs) {
+        return row(host, life)
+                .filter(row -> reportsOff(host, life) && nowNs - row.lastNs() < 2 * s.detector.suspectNs(host));
     }
 
-    /** A first half of a proof is none any more. */
-    void forget(HostId host) {
-        Look look = silent.get(host);
-        if (look != null) {
-            silent.put(host, new Look(look.number(), look.life(), look.askedNs(), Timing.NEVER, look.endNs()));
-        }
+    /** The proof by two statuses, if these queries have already made it. */
+    Optional<Proof> proof(HostId host, Incarnation life, long nowNs) {
+        return recentRow(host, life, nowNs)
+                .filter(row -> row.spanNs() >= trust.statusGapNs(host))
+                .map(row -> new Proof(Rung.POWER, ProofLevel.HOST_GONE, row.evidence()));
     }
 
-    /** The first read after a storage stall may show a beat that the host wrote long before it went off. */
-    private SaidOff withLastBeats(HostId host, SaidOff off) {
-        if (off.lastBeatNs().size() == s.lanes.size()) {
-            return off;
-        }
-        Map<StorageId, Long> last = new HashMap<>(off.lastBeatNs());
-        for (Lane lane : s.lanes.all()) {
-            if (lane.beatsReadNs() > off.sinceNs() + s.timing.flightNs()) {
-                last.putIfAbsent(lane.id(), seenNs(lane, host, off.life()));
-            }
-        }
-        return new SaidOff(off.life(), off.sinceNs(), Map.copyOf(last));
-    }
-
-    private boolean isContradicted(HostId host, SaidOff off) {
-        long fromNs = off.sinceNs() + s.timing.suspectNs();
-        // What this host's stand-in acknowledged may have been a later incarnation.
-        return heard(host, off.life())
-                        .filter(peer -> Math.max(peer.ackSentNs(), peer.lastSeenNs()) > fromNs)
-                        .isPresent()
-                || s.lanes.all().stream()
-                        .anyMatch(lane -> seenNs(lane, host, off.life())
-                                > Math.max(fromNs, off.lastBeatNs().getOrDefault(lane.id(), Long.MAX_VALUE)));
-    }
-
-    private boolean isSeenSince(HostId host, long sinceNs) {
-        return life(host).filter(life -> signNs(host, life) > sinceNs).isPresent();
-    }
-
-    private Optional<Incarnation> life(HostId host) {
-        return s.record().map(CellRecord::hosts).map(hosts -> hosts.get(host)).map(HostEntry::incarnation);
-    }
-
-    /** When this very life was last heard or seen. */
-    private long signNs(HostId host, Incarnation life) {
-        long newest = heard(host, life).map(PeerView::lastSignNs).orElse(Timing.NEVER);
-        for (Lane lane : s.lanes.all()) {
-            newest = Math.max(newest, seenNs(lane, host, life));
-        }
-        return newest;
-    }
-
-    private static long seenNs(Lane lane, HostId host, Incarnation life) {
-        Sighting sighting = lane.sighting(host);
-        return sighting != null && sighting.moved() ? sighting.seenNs(life) : Timing.NEVER;
-    }
-
-    private Optional<PeerView> heard(HostId host, Incarnation life) {
-        return Optional.ofNullable(s.peers.get(host))
-                .filter(peer ->
-                        peer.request() != null && peer.request().incarnation().equals(life));
+    /** A device that may have restarted proves nothing under a claim until the suspect has had to stop its VMs. */
+    boolean isDoubtful(HostId host, Incarnation life, long nowNs) {
+        return trust.mayHaveRestarted(host) && !leases.isOver(host, life, List.of(), nowNs);
     }
 
     /**
@@ -293,10 +312,7 @@ final class FenceDevices {
      * and would otherwise switch off those that are still booting.
      */
     boolean hasWitnessed(FenceWork work) {
-        PeerView peer = s.peers.get(work.suspect);
-        boolean heard = peer != null
-                && peer.request() != null
-                && peer.request().incarnation().equals(work.life);
+        boolean heard = signs.heard(work.suspect, work.life).isPresent();
         boolean moved = s.lanes.all().stream()
                 .map(lane -> lane.sighting(work.suspect))
                 .anyMatch(sighting -> sighting != null
@@ -305,28 +321,22 @@ final class FenceDevices {
         return heard || moved;
     }
 
-    boolean isWrong(HostId host) {
-        return wrong.contains(host);
+    void trustAsked(RequestObservation.DeviceTrustAsked asked, Out out) {
+        boolean was = trust.clear(asked.host(), out);
+        triedLives.remove(asked.host());
+        if (was) {
+            out.event(new JournalEvent.DistrustCleared(asked.host(), asked.by(), asked.why()));
+        }
+        out.command(new ReplyCommand.ReplyDeviceTrust(asked.reply(), asked.host(), was));
     }
 
     void addAlerts(List<StandingAlert> alerts) {
         trouble.forEach((host, why) -> {
-            if (!why.isEmpty()) {
+            if (!why.isEmpty() && !trust.isDistrustedHere(host)) {
                 alerts.add(new StandingAlert(
                         AlertCode.POWER_DEVICE, host, "Power fencing would fail for " + host + ": " + why + "."));
             }
         });
-        new TreeSet<>(wrong)
-                .forEach(host -> alerts.add(new StandingAlert(
-                        AlertCode.POWER_DEVICE,
-                        host,
-                        "The fence device of " + host
-                                + " reports it as off, but it is sending heartbeats. Check the device's address and"
-                                + " plug. Power fencing skips this host until the device reports it as on.")));
-    }
-
-    /** Whether the device's status is a proof without an off from this host. */
-    boolean isBelieved(HostId host) {
-        return saidOn.contains(host) && !wrong.contains(host);
+        trust.addAlerts(alerts);
     }
 }

@@ -38,6 +38,9 @@ final class FenceOutcomes {
             declarations.deliver(wanted.work(), d -> d.ladder.intent.decided(out));
         } else if (why instanceof FenceRequest.ProofWanted wanted) {
             proven(wanted.suspect(), record, out);
+        } else if (why instanceof FenceRequest.ProvenClaimWanted wanted) {
+            declarations.deliver(wanted.work(), d -> d.provenClaimDecided(record, out));
+            proven(wanted.suspect(), record, out);
         } else if (why instanceof FenceRequest.AbandonWanted wanted) {
             record.claim(wanted.token())
                     .ifPresent(claim -> out.event(new JournalEvent.PowerAbandoned(claim.token(), claim.suspect())));
@@ -65,6 +68,8 @@ final class FenceOutcomes {
 
     private void refused(FenceRequest why, RegisterOutcome.Refused refused, long nowNs, Out out) {
         if (why instanceof FenceRequest.ClaimWanted wanted) {
+            declarations.deliver(wanted.work(), d -> d.claimRefused(refused, nowNs, out));
+        } else if (why instanceof FenceRequest.ProvenClaimWanted wanted) {
             declarations.deliver(wanted.work(), d -> d.claimRefused(refused, nowNs, out));
         } else if (why instanceof FenceRequest.ProofWanted wanted) {
             declarations.deliver(wanted.work(), d -> d.ladder.proofRefused(refused, nowNs));

@@ -10,6 +10,9 @@ public sealed interface FenceRequest extends Pending {
 
     record ProofWanted(HostId suspect, long work) implements FenceRequest {}
 
+    /** The claim and its proof by power together. */
+    record ProvenClaimWanted(HostId suspect, long work) implements FenceRequest {}
+
     record PowerWanted(HostId suspect, long work) implements FenceRequest {}
 
     /** A read of the record right before an off. */

@@ -96,8 +96,9 @@ public final class Fencing implements FencingView {
         known.confirmations.progress(nowNs, out);
         declarations.progress(nowNs, out);
         orphans.progress(suspect -> declarations.on(suspect).isPresent(), nowNs);
-        known.devices.progress(nowNs);
-        known.devices.lookAtSilent(nowNs, out);
+        known.devices.progress(declarations::hasClaimOn, nowNs, out);
+        known.offPeers.progress(nowNs, out);
+        known.switchedOff.progress(nowNs, out);
         known.probes.progress(nowNs, out);
         intents.progress(declarations::useIntent, nowNs, out);
     }
@@ -135,13 +136,17 @@ public final class Fencing implements FencingView {
             known.probes.probed(probed, nowNs);
         } else if (observation instanceof EffectObservation.PowerAnswered done) {
             declarations.deliver(done.work(), d -> d.ladder.power.answered(done, nowNs, out));
+            known.switchedOff.answered(done, nowNs, out);
         } else if (observation instanceof EffectObservation.PowerEnded ended) {
             intents.ended(ended, nowNs);
             declarations.withToken(ended.token()).ifPresent(d -> d.ladder.power.processesEnded(nowNs));
         } else if (observation instanceof EffectObservation.PowerChecked checked) {
             known.devices.checked(checked, nowNs);
+        } else if (observation instanceof EffectObservation.DeviceMemoryLoaded loaded) {
+            known.devices.trust.loaded(loaded.memory(), out);
         } else if (observation instanceof EffectObservation.PowerLooked looked) {
             known.devices.looked(looked, nowNs);
+            known.offPeers.looked(looked);
             declarations.on(looked.host()).ifPresent(d -> d.ladder.power.looked(looked, nowNs));
         }
     }
@@ -152,7 +157,8 @@ public final class Fencing implements FencingView {
     }
 
     /**
-     * Answers a request for SSH fencing on another host's behalf, a death confirmation or a list of vetted siblings.
+     * Answers a request for SSH fencing on another host's behalf, a death confirmation, a list of vetted siblings, or
+     * the order to trust a fence device again.
      */
     public void take(RequestObservation observation, long nowNs, Out out) {
         if (observation instanceof RequestObservation.ShellAsked asked) {
@@ -163,6 +169,8 @@ public final class Fencing implements FencingView {
             known.sshForPeers.asked(asked, ownAttempt, nowNs, out);
         } else if (observation instanceof RequestObservation.ConfirmDeadAsked asked) {
             known.confirmations.asked(asked, nowNs, out);
+        } else if (observation instanceof RequestObservation.DeviceTrustAsked asked) {
+            known.devices.trustAsked(asked, out);
         } else if (observation instanceof RequestObservation.SiblingsNamed named) {
             known.vetted.named(named, out);
         }
@@ -195,6 +203,11 @@ public final class Fencing implements FencingView {
         declarations.drop(declaration -> true, out);
     }
 
+    /** For the replay of an earlier release's journal. */
+    public void askDevicesOnce() {
+        known.devices.askOnce();
+    }
+
     // --- queries
 
     @Override
@@ -221,6 +234,15 @@ public final class Fencing implements FencingView {
     /** The hosts that a trusted fence device reports as off and that gave no sign since, with the report's time. */
     public Map<HostId, Long> reportedOff() {
         return known.devices.reportedOff();
+    }
+
+    /** By member: when the last query was asked that found it off for this host's lease (rule 30). */
+    public Map<HostId, Long> peersOffNs() {
+        return known.offPeers.offNs();
+    }
+
+    public boolean distrustsDeviceOf(HostId host) {
+        return known.devices.trust.isDistrustedHere(host);
     }
 
     public boolean isConfirmedDead(HostId host) {

@@ -9,6 +9,8 @@ final class FencingState {
     final StormLimit storm;
     final WatchdogDeadlines deadlines;
     final FenceDevices devices;
+    final OffPeers offPeers;
+    final SwitchedOffHosts switchedOff;
     final VettedSiblings vetted;
     final SshForPeers sshForPeers;
     final SshProbes probes;
@@ -17,7 +19,9 @@ final class FencingState {
         confirmations = new Confirmations(s, attempts);
         witnesses = new Witnesses(s, confirmations);
         leases = new SuspectLeases(s);
-        devices = new FenceDevices(s);
+        devices = new FenceDevices(s, leases);
+        offPeers = new OffPeers(s, devices);
+        switchedOff = new SwitchedOffHosts(s, confirmations);
         storm = new StormLimit(s, confirmations, leases, devices);
         deadlines = new WatchdogDeadlines(s);
         vetted = new VettedSiblings(s);
@@ -30,6 +34,8 @@ final class FencingState {
         confirmations.copyFrom(from.confirmations);
         leases.copyFrom(from.leases);
         devices.copyFrom(from.devices);
+        offPeers.copyFrom(from.offPeers);
+        switchedOff.copyFrom(from.switchedOff);
         vetted.copyFrom(from.vetted);
         probes.copyFrom(from.probes);
         sshForPeers.copyFrom(from.sshForPeers);

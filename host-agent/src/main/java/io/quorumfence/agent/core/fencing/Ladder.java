@@ -46,7 +46,7 @@ final class Ladder {
         time = new TimeMethod(s, work, promises, known.deadlines, known.probes);
         ssh = new SshMethod(s, work, time, known.sshForPeers, new SiblingRound(s, work, promises, known.vetted));
         intent = new OwnIntent(s, work);
-        power = new PowerMethod(s, work, known.devices, intent);
+        power = new PowerMethod(s, work, known, intent);
         blocklist = new BlocklistMethod(s, work, time);
         pill = new PillMethod(s, work);
         operator = new OperatorMethod(s, work, promises, known.confirmations);
@@ -64,10 +64,17 @@ final class Ladder {
     /** Runs the methods that need neither mail nor promises. True when one has proven the claim. */
     boolean tryEarly(long nowNs, Out out) {
         power.watch(nowNs, out);
-        Finding off = power.check();
+        Finding off = power.check(nowNs);
         // A claimer that is cut off would not hear a suspect whose device reports another host's power.
         boolean sure = isProof(off) && (intent.isHeld() || known.witnesses.isFitForPowerProof(work.suspect, nowNs));
         return (sure && accept(off, nowNs, out)) || accept(pill.check(), nowNs, out);
+    }
+
+    /** The proof by power, if it is complete before the claim. Both then take one change of the record. */
+    Optional<Proof> proofBeforeClaim(long nowNs) {
+        return known.devices
+                .proof(work.suspect, work.life, nowNs)
+                .filter(any -> !work.wasSeen && known.witnesses.isFitForPowerProof(work.suspect, nowNs));
     }
 
     /** From now on the suspect cannot renew its lease, and all methods run. */

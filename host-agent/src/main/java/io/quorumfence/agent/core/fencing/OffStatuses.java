@@ -20,6 +20,8 @@ final class OffStatuses {
     /** The last clear answer was off. */
     private boolean lastSaidOff;
 
+    /** The last clear answer was on. */
+    private boolean lastSaidOn;
     /** The device has said on, and has not failed to answer since. */
     private boolean sawPower;
 
@@ -35,6 +37,7 @@ final class OffStatuses {
         firstNs = from.firstNs;
         second = from.second;
         lastSaidOff = from.lastSaidOff;
+        lastSaidOn = from.lastSaidOn;
         wasAnswered = from.wasAnswered;
         sawPower = from.sawPower;
     }
@@ -50,6 +53,7 @@ final class OffStatuses {
     /** The answer to the newest question. It may be of any moment since that was asked. */
     void answered(PowerAnswer answer, String evidence, long nowNs) {
         wasAnswered = true;
+        lastSaidOn = answer == PowerAnswer.ON || (lastSaidOn && answer != PowerAnswer.OFF);
         sawPower = answer == PowerAnswer.ON || (sawPower && answer == PowerAnswer.OFF);
         if (answer != PowerAnswer.OFF) {
             lastSaidOff &= answer != PowerAnswer.ON;
@@ -90,6 +94,11 @@ final class OffStatuses {
     /** The same, without the statuses that gave no answer. */
     boolean wasOff() {
         return lastSaidOff;
+    }
+
+    /** Whether the last clear answer was on. */
+    boolean wasOn() {
+        return lastSaidOn;
     }
 
     /** Whether any status was asked or has said off. */

@@ -49,6 +49,8 @@ final class PowerMethod {
     private final FencingContext s;
     private final FenceWork work;
     private final FenceDevices devices;
+    private final DeviceTrust trust;
+    private final SwitchedOffHosts switchedOff;
     private final OwnIntent intent;
     private final PowerCalls calls;
     private final OffStatuses statuses;
@@ -66,14 +68,15 @@ final class PowerMethod {
     /** The status shows this method's reason to wait beside that of the others. */
     private String detail = "";
 
-    PowerMethod(FencingContext s, FenceWork work, FenceDevices devices, OwnIntent intent) {
+    PowerMethod(FencingContext s, FenceWork work, FencingState known, OwnIntent intent) {
         this.s = s;
         this.work = work;
-        this.devices = devices;
+        devices = known.devices;
+        trust = known.devices.trust;
+        switchedOff = known.switchedOff;
         this.intent = intent;
         calls = new PowerCalls(work);
-        boolean exact = s.config.ladder().of(work.suspect).exactStatus();
-        statuses = new OffStatuses(exact ? s.timing.flightNs() : s.timing.powerFlightNs());
+        statuses = new OffStatuses(trust.statusGapNs(work.suspect));
     }
 
     void copyFrom(PowerMethod from) {
@@ -115,11 +118,15 @@ final class PowerMethod {
         }
     }
 
-    /** A suspect that this host does not switch off may still lose its power later. */
+    /**
+     * A suspect that this host does not switch off may still lose its power later. One that it will switch on again is
+     * watched from the start, because an operator may switch it off first.
+     */
     private boolean isLookDue(long nowNs) {
         long pauseNs = 2 * AGAIN_NS + (calls.isLooking() ? timeoutNs() : 0);
-        return work.hasReached(FenceWork.Stage.PROMISING)
-                && !devices.isWrong(work.suspect)
+        return (work.hasReached(FenceWork.Stage.PROMISING)
+                        || s.config.ladder().of(work.suspect).switchOn())
+                && !trust.isWrong(work.suspect)
                 && !statuses.wasOff()
                 && !calls.isRunning()
                 && nowNs - Math.max(work.sinceNs, statuses.askedNs()) >= pauseNs;
@@ -132,12 +139,12 @@ final class PowerMethod {
     }
 
     /** Without an off from this host, only a device that has reported the running suspect as on is trusted. */
-    Finding check() {
-        boolean sound = offs > 0 ? !devices.isWrong(work.suspect) : devices.isBelieved(work.suspect) && !work.wasSeen;
-        Optional<String> evidence = statuses.evidence();
-        return evidence.isPresent() && sound && work.awaitsProof()
-                ? new Finding.Proven(new Proof(Rung.POWER, ProofLevel.HOST_GONE, evidence.get()))
-                : Finding.NOTHING_NEW;
+    Finding check(long nowNs) {
+        boolean sound = offs > 0 ? !trust.isWrong(work.suspect) : trust.isBelieved(work.suspect) && !work.wasSeen;
+        Optional<Proof> proof = statuses.evidence()
+                .map(evidence -> new Proof(Rung.POWER, ProofLevel.HOST_GONE, evidence))
+                .or(() -> offs > 0 ? Optional.empty() : devices.proof(work.suspect, work.life, nowNs));
+        return proof.isPresent() && sound && work.awaitsProof() ? new Finding.Proven(proof.get()) : Finding.NOTHING_NEW;
     }
 
     /**
@@ -174,8 +181,8 @@ final class PowerMethod {
 
     /** A paused host may withdraw the claim while its lease lasts, but not after an intent. */
     private boolean isDue(boolean mayCut) {
-        if (devices.isWrong(work.suspect)) {
-            detail = "power fencing is not used: the fence device reports a running host as off";
+        if (trust.isWrong(work.suspect)) {
+            detail = "power fencing is not used: its fence device has reported a running host as off";
             return false;
         }
         return mayCut;
@@ -216,7 +223,7 @@ final class PowerMethod {
     /** Whether power fencing can come to anything: the device says off already, or an off may be sent. */
     private boolean mayGoOn() {
         boolean off = statuses.isOff();
-        return off ? devices.isBelieved(work.suspect) : devices.hasWitnessed(work);
+        return off ? trust.isBelieved(work.suspect) : devices.hasWitnessed(work);
     }
 
     /** This host knows too little of the suspect or its device. A peer that saw the suspect alive may do more. */
@@ -230,7 +237,7 @@ final class PowerMethod {
 
     /** No peer has seen an incarnation that died before its first beat, but a trusted device can report it off. */
     private boolean awaitsTrustedStatus() {
-        return devices.isBelieved(work.suspect) && !statuses.wasAnswered();
+        return trust.isBelieved(work.suspect) && !statuses.wasAnswered();
     }
 
     /** This host's self-fencing is off, so it sends no off, and must not keep the claim from a peer that would. */
@@ -276,6 +283,9 @@ final class PowerMethod {
         OptionalLong notAfterNs = intent.offNotAfterNs(nowNs);
         if (notAfterNs.isPresent()) {
             offs++;
+            if (statuses.wasOn()) {
+                switchedOff.offSent(work, nowNs);
+            }
             out.event(new JournalEvent.PowerAsked(work.requireToken(), work.suspect, calls.count() + 1));
             calls.run(PowerAction.OFF, notAfterNs.getAsLong(), deadlineNs.getAsLong(), out);
         }
@@ -310,6 +320,7 @@ final class PowerMethod {
         if (done.action() == PowerAction.OFF) {
             offEnded(done.answer(), nowNs);
         } else {
+            devices.answered(work.suspect, Optional.of(work.life), done.answer(), nowNs);
             statusEnded(done.answer(), done.evidence(), nowNs);
         }
     }
@@ -332,6 +343,9 @@ final class PowerMethod {
     private void offEnded(PowerAnswer answer, long nowNs) {
         if (answer == PowerAnswer.NOT_STARTED) {
             offs--;
+            if (offs == 0) {
+                switchedOff.forget(work.suspect);
+            }
             intent.forgetRead();
             nextNs = nowNs + AGAIN_NS;
             return;
@@ -349,6 +363,12 @@ final class PowerMethod {
             devices.forget(work.suspect);
         }
         statuses.answered(answer, evidence, nowNs);
+        if (offs == 0 && trust.mayHaveRestarted(work.suspect)) {
+            statuses.spaceBy(s.timing.powerFlightNs());
+        }
+        if (isFoundOff() && devices.isDoubtful(work.suspect, work.life, nowNs)) {
+            statuses.breakRow();
+        }
         if (!statuses.isOff() || statuses.evidence().isPresent()) {
             nextNs = work.isClimbing() || statuses.wasOff() ? nowNs + AGAIN_NS : nowNs;
         }
@@ -365,7 +385,7 @@ final class PowerMethod {
 
     /** Whether a trusted device has reported off, and not on since. Such a host needs no off. */
     private boolean isFoundOff() {
-        return statuses.wasOff() && devices.isBelieved(work.suspect);
+        return statuses.wasOff() && trust.isBelieved(work.suspect);
     }
 
     /** Whether a trusted device has reported off in its last status. */

@@ -22,6 +22,7 @@ import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +156,11 @@ public final class Lease implements LeaseView {
     public void hurryRound(long nowNs) {
         long soonestNs = s.renewals.lastRoundNs() + s.timing.beatNs() / 4;
         s.renewals.nextRoundNs = Math.min(s.renewals.nextRoundNs, Math.max(soonestNs, nowNs));
+    }
+
+    /** Takes the time of the last query that found each of these members off. */
+    public void renewByDevices(Map<HostId, Long> offNs, long nowNs, Out out) {
+        DeviceRenewals.renew(s, offNs, nowNs, out);
     }
 
     // --- renewal by storage

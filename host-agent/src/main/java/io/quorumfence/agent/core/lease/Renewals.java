@@ -31,6 +31,8 @@ final class Renewals {
 
     long storageNs = Timing.NEVER;
     long networkNs = Timing.NEVER;
+    /** When every other member last either acknowledged this host or was off. */
+    long devicesNs = Timing.NEVER;
     /** Start of the lease when nothing has renewed yet: the join, or what the last process left. */
     long floorNs = Timing.NEVER;
 
@@ -49,6 +51,7 @@ final class Renewals {
         Renewals twin = new Renewals();
         twin.storageNs = storageNs;
         twin.networkNs = networkNs;
+        twin.devicesNs = devicesNs;
         twin.floorNs = floorNs;
         twin.firstNs = firstNs;
         twin.networkTermsVersion = networkTermsVersion;
@@ -79,12 +82,13 @@ final class Renewals {
     }
 
     long lastRenewalNs() {
-        return Math.max(floorNs, Math.max(storageNs, networkNs));
+        return Math.max(Math.max(floorNs, devicesNs), Math.max(storageNs, networkNs));
     }
 
     void restart(long nowNs) {
         storageNs = Timing.NEVER;
         networkNs = Timing.NEVER;
+        devicesNs = Timing.NEVER;
         firstNs = Timing.NEVER;
         networkTermsVersion = 0;
         floorNs = nowNs;

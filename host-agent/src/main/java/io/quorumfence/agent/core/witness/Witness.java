@@ -130,8 +130,13 @@ public final class Witness {
 
     /** Gives a second opinion; {@code confirmedDead} is as for {@link Fitness}. */
     public void opinion(OpinionAsked asked, boolean confirmedDead, long nowNs, Out out) {
+        opinion(asked, confirmedDead, false, nowNs, out);
+    }
+
+    /** The same, and tells the claimer whether this host distrusts the suspect's fence device. */
+    public void opinion(OpinionAsked asked, boolean confirmedDead, boolean distrustsDevice, long nowNs, Out out) {
         out.command(new ReplyCommand.ReplyOpinion(
-                asked.reply(), judge(asked.suspect(), asked.life(), confirmedDead, nowNs)));
+                asked.reply(), judge(asked.suspect(), asked.life(), confirmedDead, nowNs), distrustsDevice));
     }
 
     private Opinion judge(HostId suspect, Incarnation life, boolean confirmedDead, long nowNs) {

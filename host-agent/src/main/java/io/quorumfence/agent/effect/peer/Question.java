@@ -47,10 +47,10 @@ record Question(
 
     static Question of(PeerCommand.AskOpinion ask) {
         var asked = new PeerJson.OpinionQuestion(ask.suspect(), ask.life());
-        AnswerReader answer =
-                json -> new PeerObservation.OpinionGiven(ask.peer(), ask.work(), PeerJson.opinion(asked, json));
-        return new Question(
-                ask, ask.peer(), ask.work(), "opinion", PeerJson.OPINION_PATH, () -> PeerJson.encode(asked), answer);
+        AnswerReader answer = json -> new PeerObservation.OpinionGiven(
+                ask.peer(), ask.work(), PeerJson.opinion(asked, json), PeerJson.distrustsDevice(json));
+        String path = PeerJson.OPINION_PATH + "?" + PeerJson.WITH_DEVICE;
+        return new Question(ask, ask.peer(), ask.work(), "opinion", path, () -> PeerJson.encode(asked), answer);
     }
 
     static Question of(PeerCommand.AskPromise ask) {

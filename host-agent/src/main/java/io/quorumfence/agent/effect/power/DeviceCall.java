@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +119,7 @@ final class DeviceCall {
     }
 
     private byte[] request(PowerAction action) throws SecretException {
-        StringBuilder lines = new StringBuilder("action=" + (action == PowerAction.OFF ? "off" : "status") + "\n");
+        StringBuilder lines = new StringBuilder("action=" + action.name().toLowerCase(Locale.ROOT) + "\n");
         for (Map.Entry<String, String> one : device.parameters().entrySet()) {
             lines.append(one.getKey()).append('=').append(one.getValue()).append('\n');
         }

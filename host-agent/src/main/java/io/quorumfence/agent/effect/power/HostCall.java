@@ -4,8 +4,10 @@ import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PowerAction;
 import io.quorumfence.model.PowerAnswer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -37,6 +39,7 @@ final class HostCall {
 
     private final PowerSpec spec;
     private final FenceMetadata metadata;
+    private final DeviceHistory history;
     private final HostId host;
     private final List<List<PowerDevice>> levels;
     private final Executor threads;
@@ -44,9 +47,16 @@ final class HostCall {
     private final List<DeviceCall> calls = new ArrayList<>();
     private boolean stopped;
 
-    HostCall(PowerSpec spec, FenceMetadata metadata, HostId host, Executor threads, NanoClock clock) {
+    HostCall(
+            PowerSpec spec,
+            FenceMetadata metadata,
+            DeviceHistory history,
+            HostId host,
+            Executor threads,
+            NanoClock clock) {
         this.spec = spec;
         this.metadata = metadata;
+        this.history = history;
         this.host = host;
         this.levels = spec.levels().getOrDefault(host, List.of());
         this.threads = threads;
@@ -81,38 +91,80 @@ final class HostCall {
     /** Every proof rests on a status of off, so none leaves here before the agent's metadata was read. */
     private DeviceAnswer answer(
             PowerDevice device, DeviceCall call, PowerAction action, long notAfterNs, long deadlineNs) {
-        boolean believed = action == PowerAction.OFF || metadata.switchesPower(device.agent());
+        boolean believed = action != PowerAction.STATUS || metadata.switchesPower(device.agent());
         if (metadata.isKnownAsFabric(device.agent())) {
             return DeviceAnswer.notBegun("it does not switch power");
         }
+        long beganNs = clock.nowNs();
         DeviceAnswer answer = call.run(action, notAfterNs, deadlineNs);
+        switch (action) {
+            case STATUS -> history.statusEnded(device, answer, Duration.ofNanos(clock.nowNs() - beganNs));
+            case OFF -> history.offEnded(device, answer);
+            case ON -> history.onEnded(device, answer);
+        }
         return answer.kind() == DeviceAnswer.Kind.TWO && !believed
                 ? new DeviceAnswer(DeviceAnswer.Kind.OTHER, "reports off, but is not known to switch power")
                 : answer;
     }
 
+    /**
+     * Each level has the whole time. A later level cannot begin after {@code notAfterNs}, so it begins at once beside
+     * one that is not expected to work. If that was a mistake, the next call knows.
+     */
     Result off(long notAfterNs, long deadlineNs) throws InterruptedException {
-        boolean begun = false;
+        Duration limit = Duration.ofNanos(deadlineNs - clock.nowNs());
         List<Asked> all = new ArrayList<>();
-        for (int level = 0; level < levels.size() && !isStopped(); level++) {
-            long now = clock.nowNs();
-            int left = levels.size() - level;
-            // All but the last have to leave the next one time to begin.
-            long until = left > 1 ? Math.min(deadlineNs, notAfterNs) : deadlineNs;
-            long share = Math.max(0, until - now) / left;
+        for (int level = 0; level < levels.size() && !isStopped() && !isLevel(all, DeviceAnswer.Kind.ZERO); level++) {
             List<Asked> asked = new ArrayList<>();
             for (PowerDevice device : levels.get(level)) {
-                asked.add(ask(level, device, PowerAction.OFF, notAfterNs, now + share));
-            }
-            for (Asked one : asked) {
-                begun |= answerOf(one).kind() != DeviceAnswer.Kind.NOT_BEGUN;
+                asked.add(ask(level, device, PowerAction.OFF, notAfterNs, deadlineNs));
             }
             all.addAll(asked);
-            if (!asked.isEmpty() && asked.stream().allMatch(one -> one.is(DeviceAnswer.Kind.ZERO))) {
-                return new Result(PowerAnswer.ACCEPTED, words(PowerAction.OFF, all));
+            if (levels.get(level).stream().allMatch(device -> history.isReliable(device, limit))) {
+                awaitEnd(asked, all);
             }
         }
-        return new Result(begun ? PowerAnswer.UNKNOWN : PowerAnswer.NOT_STARTED, words(PowerAction.OFF, all));
+        awaitEnd(all, all);
+        boolean accepted = isLevel(all, DeviceAnswer.Kind.ZERO);
+        stop();
+        boolean begun = false;
+        for (Asked one : all) {
+            begun |= answerOf(one).kind() != DeviceAnswer.Kind.NOT_BEGUN;
+        }
+        return new Result(outcome(accepted, begun), words(PowerAction.OFF, all));
+    }
+
+    /** Returns when these calls have ended, or any level has accepted its off. */
+    private void awaitEnd(List<Asked> these, List<Asked> all) throws InterruptedException {
+        while (!these.stream().allMatch(one -> one.answer().isDone()) && !isLevel(all, DeviceAnswer.Kind.ZERO)) {
+            awaitAny(these);
+        }
+    }
+
+    /** Only devices that were sent an off. The last level goes first, because its outlets may feed the BMC. */
+    Result on(long deadlineNs) throws InterruptedException {
+        List<Asked> all = new ArrayList<>();
+        boolean begun = false;
+        for (int level = levels.size() - 1; level >= 0; level--) {
+            long untilNs = clock.nowNs() + (deadlineNs - clock.nowNs()) / (level + 1);
+            for (PowerDevice device : levels.get(level)) {
+                if (history.wasSentOff(device)) {
+                    all.add(ask(level, device, PowerAction.ON, untilNs, untilNs));
+                }
+            }
+            for (Asked one : all) {
+                begun |= answerOf(one).kind() != DeviceAnswer.Kind.NOT_BEGUN;
+            }
+        }
+        boolean accepted = begun && all.stream().allMatch(one -> one.is(DeviceAnswer.Kind.ZERO));
+        return new Result(outcome(accepted, begun), words(PowerAction.ON, all));
+    }
+
+    private static PowerAnswer outcome(boolean accepted, boolean begun) {
+        if (accepted) {
+            return PowerAnswer.ACCEPTED;
+        }
+        return begun ? PowerAnswer.UNKNOWN : PowerAnswer.NOT_STARTED;
     }
 
     Result status(long deadlineNs) throws InterruptedException {
@@ -125,23 +177,25 @@ final class HostCall {
         long offNs = Long.MAX_VALUE;
         while (!all.stream().allMatch(one -> one.answer().isDone())) {
             awaitAny(all);
-            offNs = isLevelOff(all) ? Math.min(offNs, clock.nowNs()) : offNs;
+            offNs = isLevel(all, DeviceAnswer.Kind.TWO) ? Math.min(offNs, clock.nowNs()) : offNs;
             if (offNs < Long.MAX_VALUE && clock.nowNs() - offNs > TimeUnit.MILLISECONDS.toNanos(CONTRADICT_MS)) {
                 stop();
             }
         }
         boolean on = all.stream().anyMatch(one -> one.is(DeviceAnswer.Kind.ZERO));
-        PowerAnswer answer = on ? PowerAnswer.ON : isLevelOff(all) ? PowerAnswer.OFF : PowerAnswer.UNKNOWN;
+        PowerAnswer answer =
+                on ? PowerAnswer.ON : isLevel(all, DeviceAnswer.Kind.TWO) ? PowerAnswer.OFF : PowerAnswer.UNKNOWN;
         boolean answered =
                 all.stream().allMatch(one -> one.is(DeviceAnswer.Kind.ZERO) || one.is(DeviceAnswer.Kind.TWO));
         return new Result(answer, words(PowerAction.STATUS, all), answered);
     }
 
-    private boolean isLevelOff(List<Asked> all) {
+    /** Whether all devices of one level have given this answer. */
+    private boolean isLevel(List<Asked> all, DeviceAnswer.Kind answer) {
         for (int level = 0; level < levels.size(); level++) {
             int number = level;
             List<Asked> ofIt = all.stream().filter(one -> one.level() == number).toList();
-            if (!ofIt.isEmpty() && ofIt.stream().allMatch(one -> one.is(DeviceAnswer.Kind.TWO))) {
+            if (!ofIt.isEmpty() && ofIt.stream().allMatch(one -> one.is(answer))) {
                 return true;
             }
         }
@@ -166,7 +220,9 @@ final class HostCall {
     }
 
     private String words(PowerAction action, List<Asked> all) {
-        StringBuilder text = new StringBuilder(action == PowerAction.OFF ? "off " : "status ").append(host);
+        StringBuilder text = new StringBuilder(action.name().toLowerCase(Locale.ROOT))
+                .append(' ')
+                .append(host);
         for (Asked one : all) {
             DeviceAnswer answer = one.answer().isCompletedExceptionally()
                     ? new DeviceAnswer(DeviceAnswer.Kind.OTHER, "failed")

@@ -1,26 +1,34 @@
 package io.quorumfence.agent.effect.power;
 
 import io.quorumfence.agent.probe.clock.NanoClock;
+import io.quorumfence.config.DurationText;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PowerAnswer;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.observation.EffectObservation.PowerChecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
-/** Whether power could be used against a host: agents there, their parameters known, their devices answering. */
+/**
+ * Whether power could be used against a host: agents there, their parameters known, their devices answering
+ * in time.
+ */
 final class PowerCheck {
     private final FenceMetadata metadata;
+    private final DeviceHistory history;
     private final PowerSpec spec;
     private final NanoClock clock;
     private final Executor devices;
 
-    PowerCheck(PowerSpec spec, FenceMetadata metadata, NanoClock clock, Executor devices) {
+    PowerCheck(PowerSpec spec, FenceMetadata metadata, DeviceHistory history, NanoClock clock, Executor devices) {
         this.metadata = metadata;
+        this.history = history;
         this.spec = spec;
         this.clock = clock;
         this.devices = devices;
@@ -35,12 +43,61 @@ final class PowerCheck {
                 }
             }
         }
-        return status(host);
+        return withSpeed(status(host));
+    }
+
+    /** A device that answers a status in time may still be too slow for an off, which takes more requests. */
+    private PowerChecked withSpeed(PowerChecked status) {
+        boolean ok = status.ok();
+        StringBuilder detail = new StringBuilder(status.detail());
+        for (PowerDevice device : spec.levels().getOrDefault(status.host(), List.of()).stream()
+                .flatMap(List::stream)
+                .toList()) {
+            Optional<Duration> needed = history.offTime(device);
+            if (needed.isEmpty()) {
+                detail.append(advice(device));
+            } else if (needed.get().compareTo(spec.timeout()) > 0) {
+                ok = false;
+                detail.append(tooSlow(device, needed.get()))
+                        .append("power.timeout is ")
+                        .append(DurationText.of(spec.timeout()))
+                        .append(advice(device));
+            } else if (spec.offWindow()
+                    .filter(window -> needed.get().compareTo(window) > 0)
+                    .isPresent()) {
+                detail.append(tooSlow(device, needed.get()))
+                        .append("only ")
+                        .append(seconds(spec.offWindow().orElseThrow()))
+                        .append(" are left before the watchdog's proof, which then ends the fencing")
+                        .append(advice(device));
+            }
+        }
+        return new PowerChecked(status.host(), ok, status.answer(), detail.toString());
+    }
+
+    private String tooSlow(PowerDevice device, Duration needed) {
+        return "; an off cannot be sent in time: " + device.agent() + " took "
+                + seconds(history.statusTime(device).orElse(Duration.ZERO)) + " for a status and needs about "
+                + seconds(needed) + " for an off, but ";
+    }
+
+    private static String seconds(Duration span) {
+        return Phrases.seconds(span.toMillis());
+    }
+
+    /** The parameters without which the usual fence agents make needless requests. */
+    private static String advice(PowerDevice device) {
+        if (device.agent().equals("fence_redfish") && !device.has("systems_uri")) {
+            return "; the parameter systems_uri saves two requests in each call";
+        }
+        return device.agent().equals("fence_ipmilan") && !device.has("cipher")
+                ? "; if the BMC is slow or times out, set the parameter cipher, usually to 3 or 17"
+                : "";
     }
 
     PowerChecked status(HostId host) {
         try {
-            HostCall.Result result = new HostCall(spec, metadata, host, devices, clock)
+            HostCall.Result result = new HostCall(spec, metadata, history, host, devices, clock)
                     .status(clock.nowNs() + spec.timeout().toNanos());
             // A second level that is silent will be missed when the first one is.
             boolean ok = result.everyDeviceAnswered() && result.answer() != PowerAnswer.UNKNOWN;

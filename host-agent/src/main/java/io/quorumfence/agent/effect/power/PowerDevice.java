@@ -26,6 +26,12 @@ public record PowerDevice(
         secretCommand = List.copyOf(secretCommand);
     }
 
+    /** Fence agents read a dash in a name as an underscore. */
+    boolean has(String parameter) {
+        return parameters.keySet().stream()
+                .anyMatch(name -> name.replace('-', '_').equals(parameter));
+    }
+
     boolean hasSecret() {
         return secretFile.isPresent() || !secretCommand.isEmpty();
     }

@@ -16,6 +16,7 @@ import io.quorumfence.model.observation.EffectObservation.PowerLooked;
 import io.quorumfence.model.observation.Observation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,15 +41,21 @@ import org.slf4j.LoggerFactory;
 public final class PowerFencer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PowerFencer.class);
     private static final int HOSTS_MAX = 8;
-    private static final int DEVICES_MAX = 32;
+    private static final int SILENT_MAX = 16;
+    private static final int DEVICES_MAX = 64;
     private static final int LOOKS_MAX = 4;
     private static final long FREE_AGAIN_MS = 200;
+    private static final Duration SOON = Duration.ofMinutes(1);
 
     private final PowerSpec spec;
     private final FenceMetadata metadata;
+    private final DeviceHistory history = new DeviceHistory();
     private final NanoClock clock;
     private final Consumer<Observation> sink;
     private final ExecutorService hosts = Threads.refusing("power-host", HOSTS_MAX);
+    /** Queries about silent hosts overlap, and must not take the threads that an off needs. */
+    private final ExecutorService silent = Threads.refusing("power-silent", SILENT_MAX);
+
     private final ExecutorService devices = Threads.refusing("fence-device", DEVICES_MAX);
     /** In quiet times hosts wait for their turn, and never for a thread that a fence needs. */
     private final ExecutorService quiet = Threads.queueing("power-look", LOOKS_MAX);
@@ -57,6 +65,9 @@ public final class PowerFencer implements AutoCloseable {
     private final Map<FenceToken, HostCall> running = new HashMap<>();
     private final Set<FenceToken> ended = new HashSet<>();
     private final Map<HostId, Look> looks = new ConcurrentHashMap<>();
+
+    /** The core has asked about a silent host since the last round of checks. */
+    private final AtomicBoolean disturbed = new AtomicBoolean();
 
     /** The newest word of a host's devices in quiet times. */
     public record Look(PowerChecked seen, long atNs) {}
@@ -70,11 +81,26 @@ public final class PowerFencer implements AutoCloseable {
 
     /** Looks at every device now and every so often; changes nothing. */
     public void start() {
-        timer.scheduleWithFixedDelay(
-                () -> spec.levels().keySet().forEach(this::look),
-                1_000,
-                spec.every().toMillis(),
-                TimeUnit.MILLISECONDS);
+        long stepMs = Math.min(spec.every().toMillis(), SOON.toMillis());
+        timer.scheduleWithFixedDelay(this::lookWhereDue, 1_000, stepMs, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * BMCs log each login, so a site may have them asked rarely. A failed check is still repeated within a minute. So
+     * are all checks after a host fell silent: if it is off, an entry that wrongly names its device now reports a
+     * running host as off.
+     */
+    List<HostId> lookWhereDue() {
+        boolean all = disturbed.getAndSet(false);
+        long dueNs = clock.nowNs() - spec.every().minus(SOON).toNanos();
+        List<HostId> chosen = spec.levels().keySet().stream()
+                .filter(host -> {
+                    Look last = looks.get(host);
+                    return all || last == null || !last.seen().ok() || last.atNs() <= dueNs;
+                })
+                .toList();
+        chosen.forEach(this::look);
+        return chosen;
     }
 
     private void look(HostId host) {
@@ -83,7 +109,7 @@ public final class PowerFencer implements AutoCloseable {
         }
         quiet.execute(() -> {
             try {
-                PowerChecked seen = new PowerCheck(spec, metadata, clock, devices).of(host);
+                PowerChecked seen = new PowerCheck(spec, metadata, history, clock, devices).of(host);
                 looks.put(host, new Look(seen, clock.nowNs()));
                 sink.accept(seen);
             } catch (RejectedExecutionException e) {
@@ -103,9 +129,10 @@ public final class PowerFencer implements AutoCloseable {
 
     /** Asked because a host fell silent: its devices only, at once. */
     public void look(LookAtPower command) {
+        disturbed.set(true);
         try {
-            hosts.execute(() -> {
-                PowerChecked seen = new PowerCheck(spec, metadata, clock, devices).status(command.host());
+            silent.execute(() -> {
+                PowerChecked seen = new PowerCheck(spec, metadata, history, clock, devices).status(command.host());
                 sink.accept(new PowerLooked(command.host(), command.look(), seen.answer(), seen.detail()));
             });
         } catch (RejectedExecutionException e) {
@@ -114,7 +141,7 @@ public final class PowerFencer implements AutoCloseable {
     }
 
     public void run(RunPower command) {
-        HostCall call = new HostCall(spec, metadata, command.suspect(), devices, clock);
+        HostCall call = new HostCall(spec, metadata, history, command.suspect(), devices, clock);
         if (!admit(command, call)) {
             finish(
                     command,
@@ -141,9 +168,11 @@ public final class PowerFencer implements AutoCloseable {
     private void carryOut(RunPower command, HostCall call) {
         HostCall.Result result;
         try {
-            result = command.action() == PowerAction.OFF
-                    ? call.off(command.notAfterNs(), command.deadlineNs())
-                    : call.status(command.deadlineNs());
+            result = switch (command.action()) {
+                case OFF -> call.off(command.notAfterNs(), command.deadlineNs());
+                case STATUS -> call.status(command.deadlineNs());
+                case ON -> call.on(command.deadlineNs());
+            };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             call.stop();
@@ -241,6 +270,7 @@ public final class PowerFencer implements AutoCloseable {
             running.values().forEach(HostCall::stop);
         }
         quiet.shutdownNow();
+        silent.shutdownNow();
         hosts.shutdownNow();
         devices.shutdown();
     }
@@ -249,7 +279,7 @@ public final class PowerFencer implements AutoCloseable {
     public static PowerChecked lookOnce(PowerSpec spec, HostId host, NanoClock clock) {
         ExecutorService threads = Threads.refusing("fence-device", DEVICES_MAX);
         try {
-            return new PowerCheck(spec, new FenceMetadata(spec), clock, threads).of(host);
+            return new PowerCheck(spec, new FenceMetadata(spec), new DeviceHistory(), clock, threads).of(host);
         } finally {
             threads.shutdown();
         }

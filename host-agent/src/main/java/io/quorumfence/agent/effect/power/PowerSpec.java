@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The fence devices of the cell.
@@ -15,6 +16,7 @@ import java.util.Map;
  * @param levels by host: levels of devices; all devices of one level together take a host's power
  * @param timeout longest call in quiet times
  * @param every how often the devices are looked at in quiet times
+ * @param offWindow how long an off may take before the watchdog's proof overtakes it; empty where there is none
  */
 public record PowerSpec(
         Path program,
@@ -22,7 +24,18 @@ public record PowerSpec(
         Path run,
         Map<HostId, List<List<PowerDevice>>> levels,
         Duration timeout,
-        Duration every) {
+        Duration every,
+        Optional<Duration> offWindow) {
+    public PowerSpec(
+            Path program,
+            Path agents,
+            Path run,
+            Map<HostId, List<List<PowerDevice>>> levels,
+            Duration timeout,
+            Duration every) {
+        this(program, agents, run, levels, timeout, every, Optional.empty());
+    }
+
     public PowerSpec {
         levels = Map.copyOf(levels);
     }

@@ -96,6 +96,14 @@ class PeerCallsTest {
     }
 
     @Test
+    void anOpinionCarriesThePeersDistrustOfTheFenceDevice() throws Exception {
+        agent("h2", MANAGEMENT, asked -> new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SILENT, true));
+
+        calls(PATIENT).ask(opinion(6));
+        assertThat(next()).isEqualTo(new PeerObservation.OpinionGiven(H2, 6, Opinion.SILENT, true));
+    }
+
+    @Test
     void anOpinionAndAPromiseComeBack() throws Exception {
         PromiseAnswer promise = new PromiseAnswer(PromiseAnswer.Kind.PROMISED, 12, Optional.empty(), 3);
         agent(

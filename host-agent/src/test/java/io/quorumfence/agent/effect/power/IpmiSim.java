@@ -84,6 +84,10 @@ final class IpmiSim implements AutoCloseable {
                 java.util.List.of());
     }
 
+    int port() {
+        return port;
+    }
+
     void power(boolean on) throws IOException {
         Files.writeString(directory.resolve("power"), on ? "1\n" : "0\n");
     }

@@ -11,8 +11,10 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.PowerAction;
 import io.quorumfence.model.PowerAnswer;
 import io.quorumfence.model.command.LocalCommand.EndPower;
+import io.quorumfence.model.command.LocalCommand.LookAtPower;
 import io.quorumfence.model.command.LocalCommand.RunPower;
 import io.quorumfence.model.observation.EffectObservation.PowerAnswered;
+import io.quorumfence.model.observation.EffectObservation.PowerChecked;
 import io.quorumfence.model.observation.EffectObservation.PowerEnded;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.testkit.RetriedTest;
@@ -50,7 +52,8 @@ class PowerFencerTest {
         Files.writeString(
                 agent,
                 "#!/bin/sh\nwhile read -r line; do case \"$line\" in action=*) action=${line#action=};;"
-                        + " off=*) off=${line#off=};; status=*) status=${line#status=};; esac; done\n"
+                        + " on=*) on=${line#on=};; off=*) off=${line#off=};;"
+                        + " status=*) status=${line#status=};; esac; done\n"
                         + "echo \"$action\" >> " + directory + "/said\n"
                         + "eval \"do=\\$$action\"\n"
                         + "[ \"$do\" = hang ] && { setsid sleep 300 & echo $! > " + directory + "/child; sleep 300; }\n"
@@ -61,7 +64,7 @@ class PowerFencerTest {
 
     private PowerDevice device(String off, String status) {
         return new PowerDevice(
-                "fence_test", Map.of("off", off, "status", status), "password", Optional.empty(), List.of());
+                "fence_test", Map.of("off", off, "status", status, "on", "0"), "password", Optional.empty(), List.of());
     }
 
     private PowerFencer fencer(List<List<PowerDevice>> levels) {
@@ -237,6 +240,79 @@ class PowerFencerTest {
 
             assertThat(next().answer()).isEqualTo(PowerAnswer.ACCEPTED);
             assertThat(Files.readString(directory.resolve("said"))).contains("pdu");
+        }
+    }
+
+    private PowerAnswer ask(PowerFencer fencer, PowerAction action, long beginMs, long endMs) {
+        fencer.run(command(action, in(beginMs), in(endMs)));
+        return next().answer();
+    }
+
+    private List<String> said() throws IOException {
+        return Files.readAllLines(directory.resolve("said"));
+    }
+
+    @Test
+    void onlyTheLevelThatGotAnOffIsSwitchedOnAgain() throws IOException {
+        try (PowerFencer fencer = fencer(List.of(List.of(device("0", "0")), List.of(device("1", "0"))))) {
+            assertThat(ask(fencer, PowerAction.ON, 60_000, 60_000)).isEqualTo(PowerAnswer.NOT_STARTED);
+            ask(fencer, PowerAction.STATUS, 0, 60_000);
+            assertThat(ask(fencer, PowerAction.OFF, 60_000, 60_000)).isEqualTo(PowerAnswer.ACCEPTED);
+            assertThat(ask(fencer, PowerAction.ON, 60_000, 60_000)).isEqualTo(PowerAnswer.ACCEPTED);
+            assertThat(said()).filteredOn(action -> action.startsWith("o")).containsExactly("off", "on");
+        }
+    }
+
+    @Test
+    void aLevelThatGaveNoStatusDoesNotHoldUpTheNextOne() {
+        try (PowerFencer fencer = fencer(List.of(List.of(device("hang", "1")), List.of(device("0", "0"))))) {
+            ask(fencer, PowerAction.STATUS, 0, 60_000);
+            assertThat(ask(fencer, PowerAction.OFF, 300_000, 300_000)).isEqualTo(PowerAnswer.ACCEPTED);
+        }
+    }
+
+    /** Its metadata is that of a real fence agent. */
+    private PowerSpec checked(String status, Duration timeout, Duration window) throws IOException {
+        assumeTrue(Files.isExecutable(Path.of("/usr/sbin/fence_ipmilan")), "skipped: fence-agents is not installed");
+        Files.writeString(
+                directory.resolve("fence_test"),
+                "#!/bin/sh\ngrep -q metadata && exec fence_ipmilan -o metadata\n" + status + "\n");
+        PowerDevice device = new PowerDevice("fence_test", Map.of(), "password", Optional.empty(), List.of());
+        return new PowerSpec(
+                Natives.program("qf-power"),
+                directory,
+                directory,
+                Map.of(HOST, List.of(List.of(device))),
+                timeout,
+                Duration.ofHours(1),
+                Optional.of(window));
+    }
+
+    @Test
+    void theCheckSaysWhenTheWatchdogsProofLeavesNoTimeForAnOff() throws IOException {
+        PowerChecked seen =
+                PowerFencer.lookOnce(checked("sleep 0.3", Duration.ofSeconds(60), Duration.ofMillis(500)), HOST, clock);
+        assertThat(seen.ok()).isTrue();
+        assertThat(seen.detail()).contains("an off cannot be sent in time", "only 0.5 s are left");
+    }
+
+    @Test
+    void theCheckFailsWhenAnOffWouldOutlastTheTimeout() throws IOException {
+        Duration timeout = Duration.ofSeconds(4);
+        assertThat(PowerFencer.lookOnce(checked("sleep 2.1", timeout, Duration.ofMinutes(1)), HOST, clock)
+                        .ok())
+                .isFalse();
+    }
+
+    @Test
+    void aWorkingDeviceIsCheckedAgainOnlyAfterAHostFellSilent() throws Exception {
+        Duration minute = Duration.ofMinutes(1);
+        try (PowerFencer fencer = new PowerFencer(checked("exit 0", minute, minute), clock, seen::add)) {
+            assertThat(fencer.lookWhereDue()).containsExactly(HOST);
+            assertThat(Await.<Observation>next(seen)).isInstanceOf(PowerChecked.class);
+            assertThat(fencer.lookWhereDue()).isEmpty();
+            fencer.look(new LookAtPower(HOST, 1));
+            assertThat(fencer.lookWhereDue()).containsExactly(HOST);
         }
     }
 
