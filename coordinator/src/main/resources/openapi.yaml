@@ -528,6 +528,33 @@ paths:
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+  /v1/hosts/{host}/power/trust:
+    parameters:
+      - name: host
+        in: path
+        required: true
+        schema: {$ref: "#/components/schemas/HostName"}
+    post:
+      operationId: trustDevices
+      x-role: operate
+      summary: Clear the agents' distrust of a host's fence devices
+      description: |
+        An agent stops using fence devices that have reported a running host as off. After this call, it uses them
+        again. Their status counts as a proof once they have reported the host as on.
+      parameters:
+        - name: cell
+          in: query
+          description: Needed only when several cells have a host of this name
+          schema: {$ref: "#/components/schemas/CellId"}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/DeviceTrustRequest"}}}
+      responses:
+        "200":
+          description: Every other agent of the cell was asked
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeviceTrust"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
   /v1/hold:
     post:
       operationId: holdCell
@@ -1430,6 +1457,32 @@ components:
       properties:
         by: {type: string, minLength: 1, maxLength: 200, description: Who orders it; kept in the journals}
         why: {type: string, minLength: 1, maxLength: 200, description: The reason; kept in the journals}
+    DeviceTrustRequest:
+      type: object
+      additionalProperties: false
+      required: [by, why]
+      properties:
+        by: {type: string, minLength: 1, maxLength: 200, description: Who orders it; kept in the journals}
+        why: {type: string, minLength: 1, maxLength: 200, description: What was repaired; kept in the journals}
+    DeviceTrust:
+      type: object
+      required: [host, clearedOn, missed]
+      properties:
+        host: {$ref: "#/components/schemas/HostId"}
+        clearedOn:
+          type: array
+          description: The hosts whose agents had distrusted the devices
+          items: {$ref: "#/components/schemas/HostId"}
+        missed:
+          type: array
+          description: The agents that did not take the order, and may still distrust the devices
+          items:
+            type: object
+            required: [agent, code, detail]
+            properties:
+              agent: {$ref: "#/components/schemas/HostId"}
+              code: {type: string}
+              detail: {type: string}
     Released:
       type: object
       required: [host, released]
@@ -2186,7 +2239,7 @@ components:
         at: {type: string}
         what:
           type: string
-          enum: [confirm-dead, fence, hold, release-hold]
+          enum: [confirm-dead, fence, hold, release-hold, trust-device]
           description: A hold or release concerns the whole cell, and is filed under its first host with counter 0
         cell: {type: string}
         host: {type: string}

@@ -5,6 +5,7 @@ import io.quorumfence.coordinator.core.Basis;
 import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
@@ -63,6 +64,11 @@ public interface AgentCalls {
     default Future<ConfirmAnswer> fence(AgentAddress agent, HostId host, String by, String why) {
         return Future.succeededFuture(
                 new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_TOO_OLD.code(), "upgrade its agent first"));
+    }
+
+    /** Ends the agent's distrust of a host's fence devices. An implementation without it refuses. */
+    default Future<TrustAnswer> trustDevices(AgentAddress agent, HostId host, String by, String why) {
+        return Future.succeededFuture(TrustAnswer.refused(agent, AgentRefusal.tooOld(Capability.DEVICE_TRUST)));
     }
 
     /** Puts the host on hold for so long from now; 0 releases it. An implementation without holds refuses. */

@@ -257,6 +257,21 @@ public final class HttpAgentCalls implements AgentCalls {
                 agent, "/v1/hosts/" + host + "/fence", new AgentRequests.Fence(host, by, why), Capability.FENCE_ORDER);
     }
 
+    @Override
+    public Future<TrustAnswer> trustDevices(AgentAddress agent, HostId host, String by, String why) {
+        return call(
+                agent,
+                "/v1/hosts/" + host + "/power/trust",
+                limits.permitMs(),
+                new AgentRequests.DeviceTrust(by, why),
+                response -> TrustAnswer.of(agent, response),
+                cause -> new TrustAnswer(
+                        agent.host(),
+                        false,
+                        ApiRefusal.AGENT_SILENT.code(),
+                        Answers.trouble(cause, limits.permitMs())));
+    }
+
     private Future<ConfirmAnswer> tell(AgentAddress agent, String path, Record body, Capability needed) {
         return call(
                 agent,

@@ -90,6 +90,10 @@ public final class GateApi {
         Bodies.post(router, "/v1/hosts/:host/evacuations", BATCH_MAX, OneHost.endpoint(gate, evacuations::ask));
         Bodies.post(router, "/v1/hosts/:host/confirm-dead", OneHost.endpoint(gate, confirmations::tell));
         Bodies.post(router, "/v1/hosts/:host/fence", OneHost.endpoint(gate, confirmations::fence));
+        Bodies.post(
+                router,
+                "/v1/hosts/:host/power/trust",
+                OneHost.endpoint(gate, new DeviceTrustApi(gate, history)::trust));
         Bodies.post(router, "/v1/members/:host", request -> Members.change(request, gate));
         router.get("/v1/vms/classes").handler(request -> VmClasses.list(request, gate, pictures.names()));
         Bodies.post(router, "/v1/vms/:vm/class", request -> VmClasses.change(request, gate));

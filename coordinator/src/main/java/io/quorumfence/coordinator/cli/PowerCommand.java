@@ -1,20 +1,81 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.HostReports;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.model.message.Phrases;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code qf power status}: what the fence devices said when hosts looked at them last. */
-@Command(name = "power", description = "The hosts' fence devices.", subcommands = PowerCommand.Status.class)
+/** {@code qf power}: what the fence devices said when hosts looked at them last, and the end of a distrust. */
+@Command(
+        name = "power",
+        description = "The hosts' fence devices.",
+        subcommands = {PowerCommand.Status.class, PowerCommand.Trust.class})
 final class PowerCommand {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
+
+    @Command(
+            name = "trust",
+            description = "Lets the agents use a host's fence devices again after those reported it as off while it was"
+                    + " running. Exit code 0 if every agent took the order.")
+    static final class Trust implements Callable<Integer> {
+        @ParentCommand
+        @SuppressWarnings("NullAway.Init")
+        private PowerCommand parent;
+
+        @Mixin
+        @SuppressWarnings("NullAway.Init")
+        private NamedHost host;
+
+        @Option(names = "--by", paramLabel = "NAME", description = "who orders it; default: the current user")
+        private String by = System.getProperty("user.name", "unknown");
+
+        @Option(
+                names = "--why",
+                required = true,
+                paramLabel = "TEXT",
+                description = "what was repaired; kept in the history")
+        @SuppressWarnings("NullAway.Init")
+        private String why;
+
+        @Override
+        public Integer call() {
+            Qf qf = parent.qf;
+            CoordinatorClient.Answer answer = qf.client()
+                    .post(host.path("/power/trust"), ApiJson.object(new Requests.DeviceTrust(by, why)), Duration.ZERO);
+            if (answer.status() != 200) {
+                throw Received.fault(answer, "NOT cleared: ");
+            }
+            Received<Receipts.DeviceTrust> receipt = Received.of(answer.body(), Receipts.DeviceTrust.class);
+            receipt.print(qf, lines(receipt.value()));
+            return receipt.value().missed().isEmpty() ? 0 : Exit.DEGRADED;
+        }
+
+        private static List<String> lines(Receipts.DeviceTrust done) {
+            List<String> lines = new ArrayList<>();
+            lines.add(
+                    done.clearedOn().isEmpty()
+                            ? "No agent that answered distrusted the fence devices of " + done.host() + "."
+                            : "The fence devices of " + done.host() + " are no longer distrusted on "
+                                    + Phrases.list(done.clearedOn()) + ".");
+            done.missed()
+                    .forEach(no -> lines.add(Text.printable(no.agent() + " may still distrust them (" + no.code() + ": "
+                            + no.detail() + "). Repeat this command when its agent is back.")));
+            return lines;
+        }
+    }
 
     /** One line for each host and each that asked its devices. */
     @Command(

@@ -10,6 +10,7 @@ import io.quorumfence.coordinator.agents.MemberWish;
 import io.quorumfence.coordinator.agents.OperatorSays;
 import io.quorumfence.coordinator.agents.PageAnswer;
 import io.quorumfence.coordinator.agents.ReleaseAnswer;
+import io.quorumfence.coordinator.agents.TrustAnswer;
 import io.quorumfence.coordinator.core.GateCommand;
 import io.quorumfence.coordinator.core.GateCommand.AskHost;
 import io.quorumfence.coordinator.core.GateCommand.AskPermit;
@@ -227,9 +228,14 @@ public final class GateLoop {
         return tell(cell, agents, agent -> calls.fence(agent, order.host(), order.by(), order.why()));
     }
 
-    private Future<List<ConfirmAnswer>> tell(
-            CellId cell, List<HostId> agents, Function<AgentAddress, Future<ConfirmAnswer>> call) {
-        List<Future<ConfirmAnswer>> answers = agents.stream()
+    /** Passes on an operator's order to trust a host's fence devices again. */
+    public Future<List<TrustAnswer>> trustDevices(
+            CellId cell, List<HostId> agents, HostId host, String by, String why) {
+        return tell(cell, agents, agent -> calls.trustDevices(agent, host, by, why));
+    }
+
+    private <T> Future<List<T>> tell(CellId cell, List<HostId> agents, Function<AgentAddress, Future<T>> call) {
+        List<Future<T>> answers = agents.stream()
                 .flatMap(host -> address(cell, host).stream())
                 .map(call)
                 .toList();

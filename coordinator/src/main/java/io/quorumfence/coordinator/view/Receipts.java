@@ -16,6 +16,12 @@ public final class Receipts {
     /** At least one agent has accepted the confirmation. The host's claims show whether it led to a proof. */
     public record Confirmed(String host, long counter, List<String> takenBy, List<AgentRefusal> refusedBy) {}
 
+    /**
+     * @param clearedOn the hosts whose agents had distrusted the fence devices
+     * @param missed the agents that did not take the order, and may still distrust them
+     */
+    public record DeviceTrust(String host, List<String> clearedOn, List<AgentRefusal> missed) {}
+
     public record AgentRefusal(String agent, String code, String detail) {}
 
     /**

@@ -74,6 +74,8 @@ public final class Requests {
 
     public record HostFence(String by, String why) {}
 
+    public record DeviceTrust(String by, String why) {}
+
     /** The counter and boot id name the incarnation that the operator has checked. */
     @JsonInclude(NON_NULL)
     public record Confirmation(

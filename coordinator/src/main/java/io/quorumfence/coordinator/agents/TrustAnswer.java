@@ -1,0 +1,38 @@
+package io.quorumfence.coordinator.agents;
+
+import io.quorumfence.model.Capability;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.wire.api.AgentResponses;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.ext.web.client.HttpResponse;
+
+/**
+ * What one agent made of the order to trust a host's fence devices again.
+ *
+ * @param code of the refusal; empty if the agent carried the order out
+ */
+public record TrustAnswer(HostId agent, boolean wasDistrusted, String code, String detail) {
+    static TrustAnswer of(AgentAddress agent, HttpResponse<Buffer> response) {
+        if (response.statusCode() != 200) {
+            return refused(agent, AgentRefusal.of(response, Capability.DEVICE_TRUST));
+        }
+        try {
+            boolean was =
+                    Answers.read(response, AgentResponses.DeviceTrust.class).wasDistrusted();
+            return new TrustAnswer(agent.host(), was, "", "");
+        } catch (InvalidMessage e) {
+            return refused(agent, AgentRefusal.unreadable(200));
+        }
+    }
+
+    static TrustAnswer refused(AgentAddress agent, AgentRefusal refusal) {
+        return new TrustAnswer(agent.host(), false, refusal.code(), refusal.detail());
+    }
+
+    /** An older agent keeps no distrust that an operator has to clear. */
+    public boolean isSettled() {
+        return code.isEmpty() || ApiRefusal.AGENT_TOO_OLD.is(code);
+    }
+}
