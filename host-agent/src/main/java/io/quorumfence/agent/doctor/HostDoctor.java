@@ -58,6 +58,7 @@ public final class HostDoctor {
                 "valid for more than 30 days"));
         findings.add(SettingChecks.hook(config.cell().hook().mode(), hook(config)));
         findings.add(SettingChecks.vmDisks(config.cell()));
+        TwoHostCheck.of(config.cell()).ifPresent(findings::add);
         SettingChecks.cloudStack(read.properties(), CLOUDSTACK).ifPresent(findings::add);
         if (config.vms().driver() == AgentConfig.Driver.LIBVIRT) {
             findings.addAll(guests(config));
