@@ -35,7 +35,11 @@ final class MountChecks {
                 .map(Path::toString)
                 .filter(path -> !host.byPlace(path).isEmpty())
                 .toList();
-        return Stream.concat(of(cell, host.mounts(), open).stream(), states(new Disks(), shared).stream())
+        return Stream.of(
+                        of(cell, host.mounts(), open),
+                        atBoot(cell, host.mounts(), Path.of("/")),
+                        states(new Disks(), shared))
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -88,6 +92,22 @@ final class MountChecks {
                     "use a network file system or a raw shared device"));
         }
         return Optional.empty();
+    }
+
+    /** A cloud mounts its pools only after the host is back in service, which needs the quorum storages first. */
+    static List<Finding> atBoot(CellConfig cell, Mounts mounts, Path root) throws IOException {
+        List<Finding> findings = new ArrayList<>();
+        for (StorageSpec storage : cell.storages()) {
+            Optional<Mount> mount = storage.mount().map(Path::of).flatMap(mounts::at);
+            if (mount.isPresent() && !BootMounts.restores(root, mount.get().point(), mounts)) {
+                findings.add(Finding.warn(
+                        "mounts",
+                        "neither /etc/fstab nor a systemd unit mounts "
+                                + mount.get().point() + " at boot, so this host may be unable to rejoin after a reboot",
+                        "list it in /etc/fstab, and use no mount that libvirt or your cloud manages"));
+            }
+        }
+        return findings;
     }
 
     private static List<Path> openFiles(long pid) {

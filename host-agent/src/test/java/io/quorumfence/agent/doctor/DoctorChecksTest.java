@@ -87,6 +87,25 @@ class DoctorChecksTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "etc/fstab | nas:/q /srv/quorum1/ nfs4 _netdev 0 0 | ''",
+                "etc/fstab | nas:/q /srv/quorum1 nfs4 rw,noauto 0 0 | WARN mounts",
+                "etc/fstab | #nas:/q /srv/quorum1 nfs4 defaults | WARN mounts",
+                "etc/fstab | nas:/q /srv/quorum10 nfs4 defaults | WARN mounts",
+                "etc/systemd/system/srv-quorum1.mount | Where = /srv/quorum1 | ''",
+                "etc/systemd/system/srv.mount | Where=/srv | WARN mounts"
+            })
+    void warnsOfAQuorumMountThatNothingRestoresAtBoot(String file, String line, String expected, @TempDir Path root)
+            throws IOException {
+        Files.createDirectories(root.resolve("etc/systemd/system"));
+        Files.writeString(root.resolve(file), line);
+        Mounts table = Mounts.parse("2 1 0:2 / /srv/quorum1 rw - nfs4 a rw");
+        assertThat(problems(MountChecks.atBoot(CONFIG.cell(), table, root))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"#dynamic_ownership = 0, true", "dynamic_ownership = 1, true", "dynamic_ownership=0 # NFS, false"})
     void warnsOfASoftMountWhoseOwnersLibvirtChanges(String line, boolean warns, @TempDir Path root) throws IOException {
         Files.writeString(
