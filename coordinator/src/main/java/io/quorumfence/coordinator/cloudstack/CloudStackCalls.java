@@ -1,12 +1,12 @@
 package io.quorumfence.coordinator.cloudstack;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Call;
 import io.quorumfence.coordinator.core.cloudstack.CloudEvent;
 import io.quorumfence.coordinator.core.cloudstack.CloudHost;
 import io.quorumfence.coordinator.core.cloudstack.CloudHost.Guests;
 import io.quorumfence.coordinator.core.cloudstack.CloudHost.Mark;
+import io.quorumfence.coordinator.core.cloudstack.CloudRules;
+import io.quorumfence.coordinator.core.cloudstack.CloudSize;
 import io.quorumfence.coordinator.core.cloudstack.CloudVm;
 import io.quorumfence.coordinator.core.cloudstack.VmKind;
 import io.quorumfence.model.VmId;
@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,10 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Translates between the planner's values and CloudStack's commands. A missing field fails the whole reading. */
@@ -44,12 +45,19 @@ record CloudStackCalls(ManagementApi api, RuleReader rules) {
     private static final String VM_MARK_TEXT = "Quorumfence: VM %s was lost with incarnation %s of this host."
             + " It is started again unless its owner stops it. This comment is then removed.";
 
+    /** The size, the networks and the affinity groups of a user's VM. */
+    private static final String DETAILS = "servoff,nics,affgrp";
+
     CloudStackCalls(ManagementApi api) {
         this(api, new RuleReader(api));
     }
 
     Future<List<JsonObject>> listHosts() {
-        return api.list("listHosts", "host", Map.of("type", "Routing", "hypervisor", "KVM", "details", "min"));
+        return listHosts("min");
+    }
+
+    Future<List<JsonObject>> listHosts(String details) {
+        return api.list("listHosts", "host", Map.of("type", "Routing", "hypervisor", "KVM", "details", details));
     }
 
     /** If it lists the VMs of any host, it reads the hosts' states again afterwards. */
@@ -86,7 +94,7 @@ record CloudStackCalls(ManagementApi api, RuleReader rules) {
     }
 
     /** Never fails, because the declaration works without these lists. */
-    private Future<Guests> guests(String host, List<JsonObject> comments) {
+    Future<Guests> guests(String host, List<JsonObject> comments) {
         Map<VmId, CloudVm> vms = new TreeMap<>();
         Set<VmKind> unread = EnumSet.noneOf(VmKind.class);
         List<Future<?>> lists = new ArrayList<>();
@@ -106,13 +114,49 @@ record CloudStackCalls(ManagementApi api, RuleReader rules) {
 
     private Future<List<JsonObject>> list(VmKind kind, Map<String, String> filter) {
         return switch (kind) {
-            case USER -> api.list("listVirtualMachines", "virtualmachine", with(filter, "details", "min"));
+            case USER -> api.list("listVirtualMachines", "virtualmachine", with(filter, "details", DETAILS));
             case ROUTER -> api.list("listRouters", "router", filter);
             case SYSTEM -> api.list("listSystemVms", "systemvm", filter);
         };
     }
 
-    private static Map<String, String> with(Map<String, String> parameters, String name, String value) {
+    /** The filter for users' VMs with these ids, of any account or project. */
+    static Map<String, String> having(Collection<VmId> vms) {
+        String ids = vms.stream().map(VmId::toString).collect(Collectors.joining(","));
+        return Map.of("ids", ids, "listall", "true", "projectid", "-1");
+    }
+
+    /** The entries of those VMs that CloudStack lists. Users' VMs take one request together, all others one each. */
+    Future<Map<VmId, JsonObject>> entries(VmKind kind, List<VmId> vms) {
+        Future<List<JsonObject>> found;
+        if (kind == VmKind.USER && vms.size() > 1) {
+            // One id that CloudStack does not know fails the whole list.
+            found = list(kind, having(vms))
+                    .recover(cause -> cause instanceof ManagementApi.Refused no && isUnknown(kind, no)
+                            ? oneByOne(kind, vms)
+                            : Future.failedFuture(cause));
+        } else {
+            found = oneByOne(kind, vms);
+        }
+        return found.map(all ->
+                all.stream().collect(Collectors.toMap(vm -> VmId.of(text(vm, "id")), vm -> vm, (one, same) -> same)));
+    }
+
+    private Future<List<JsonObject>> oneByOne(VmKind kind, List<VmId> vms) {
+        List<Future<List<JsonObject>>> lists = vms.stream()
+                .map(vm -> ManagementApi.ifRefused(
+                        list(kind, Map.of("id", vm.toString())), no -> isUnknown(kind, no), List.of()))
+                .toList();
+        return Future.all(lists)
+                .map(all ->
+                        lists.stream().flatMap(list -> list.result().stream()).toList());
+    }
+
+    private static boolean isUnknown(VmKind kind, ManagementApi.Refused no) {
+        return no.code == ManagementApi.Refused.PARAMETER || (kind != VmKind.USER && no.isDenial());
+    }
+
+    static Map<String, String> with(Map<String, String> parameters, String name, String value) {
         Map<String, String> more = new HashMap<>(parameters);
         more.put(name, value);
         return more;
@@ -170,28 +214,45 @@ record CloudStackCalls(ManagementApi api, RuleReader rules) {
         return found;
     }
 
-    private Future<Optional<CloudVm>> vm(VmKind kind, VmId vm, Predicate<CloudVm> needsStarts) {
-        Predicate<ManagementApi.Refused> isUnknown =
-                no -> no.code == ManagementApi.Refused.PARAMETER || (kind != VmKind.USER && no.isDenial());
-        return ManagementApi.ifRefused(list(kind, Map.of("id", vm.toString())), isUnknown, List.of())
+    Future<Optional<CloudVm>> vm(VmKind kind, VmId vm, Predicate<CloudVm> needsStarts) {
+        return oneByOne(kind, List.of(vm))
                 .compose(found -> found.isEmpty()
                         ? Future.succeededFuture(Optional.empty())
-                        : plain(kind, found.get(0))
-                                .compose(plain -> withEvents(plain, found.get(0), needsStarts))
-                                .map(Optional::of));
+                        : vm(kind, found.get(0), needsStarts).map(Optional::of));
     }
 
-    private Future<CloudVm> plain(VmKind kind, JsonObject vm) {
-        return rules.of(text(vm, "zoneid"))
-                .map(zone -> new CloudVm(
+    Future<CloudVm> vm(VmKind kind, JsonObject entry, Predicate<CloudVm> needsStarts) {
+        return plain(kind, entry).compose(plain -> withEvents(plain, entry, needsStarts));
+    }
+
+    /** Without events. */
+    Future<CloudVm> plain(VmKind kind, JsonObject vm) {
+        Future<CloudRules> zone = rules.of(text(vm, "zoneid"));
+        Future<Optional<CloudSize>> size = kind == VmKind.USER || !vm.containsKey("serviceofferingid")
+                ? Future.succeededFuture(RuleReader.size(vm))
+                : rules.systemSize(text(vm, "serviceofferingid"));
+        return Future.all(zone, size)
+                .map(both -> new CloudVm(
                         text(vm, "state"),
-                        zone.isHa(kind, vm.getBoolean("haenable", false)),
+                        zone.result().isHa(kind, vm.getBoolean("haenable", false)),
                         List.of(),
                         vm.getString("instancename", vm.getString("name", "")),
                         kind,
                         vm.getString("hostid", ""),
                         vm.containsKey("jobid"),
-                        zone.way(kind, vm.getString("pooltype", ""))));
+                        zone.result().way(kind, vm.getString("pooltype", "")),
+                        new CloudVm.Details(
+                                vm.getString("jobid", ""),
+                                size.result().orElse(null),
+                                ids(vm, "nic", "networkid"),
+                                ids(vm, "affinitygroup", "id"))));
+    }
+
+    private static Set<String> ids(JsonObject vm, String list, String field) {
+        return ManagementApi.items(vm, list).stream()
+                .filter(item -> item.containsKey(field))
+                .map(item -> item.getString(field))
+                .collect(Collectors.toSet());
     }
 
     private Future<CloudVm> withEvents(CloudVm plain, JsonObject vm, Predicate<CloudVm> needsStarts) {
@@ -232,8 +293,25 @@ record CloudStackCalls(ManagementApi api, RuleReader rules) {
                 text(event, "type"), event.getString("username", ""), event.getString("description", ""), time(event));
     }
 
+    /** For a call about a host or a comment. Succeeds when it has taken effect. */
     Future<Void> send(Call call) {
-        Map<String, String> parameters = switch (call.api()) {
+        return api.change(call.api().command(), parameters(call));
+    }
+
+    /**
+     * For a VM's stop or start. Gives the id of the queued job.
+     *
+     * @param job the id that the job must have; empty for any
+     */
+    Future<String> submit(Call call, String job) {
+        return api.request(
+                        call.api().command(),
+                        job.isEmpty() ? parameters(call) : with(parameters(call), "customjobid", job))
+                .map(answer -> text(answer, "jobid"));
+    }
+
+    private static Map<String, String> parameters(Call call) {
+        return switch (call.api()) {
             case MARK ->
                 Map.of(
                         "entitytype",
@@ -246,28 +324,16 @@ record CloudStackCalls(ManagementApi api, RuleReader rules) {
                         call.vm() == null
                                 ? MARK_TEXT.formatted(call.incarnation())
                                 : VM_MARK_TEXT.formatted(call.vm(), call.incarnation()));
-            case STOP, STOP_ROUTER, STOP_SYSTEM_VM ->
-                Map.of("id", call.id(), "forced", "true", "customjobid", stopJob(call));
+            case STOP, STOP_ROUTER, STOP_SYSTEM_VM -> Map.of("id", call.id(), "forced", "true");
             case UNMARK, DISCONNECT, DECLARE, CANCEL, START, START_ROUTER, START_SYSTEM_VM -> Map.of("id", call.id());
         };
-        String command = call.api().command();
-        return call.vm() == null ? api.change(command, parameters) : api.changeVm(command, parameters);
-    }
-
-    /**
-     * CloudStack's database refuses a second job with the same id. So of all coordinators' stops for one loss of a VM
-     * only the first runs, and none after the restart. Every release must derive the same id.
-     */
-    private static String stopJob(Call call) {
-        String loss = "quorumfence stop " + call.id() + " " + call.host() + " " + call.incarnation();
-        return UUID.nameUUIDFromBytes(loss.getBytes(UTF_8)).toString();
     }
 
     private static long time(JsonObject entry) {
         return OffsetDateTime.parse(text(entry, "created"), ManagementApi.TIME).toEpochSecond();
     }
 
-    private static String text(JsonObject entry, String field) {
+    static String text(JsonObject entry, String field) {
         String text = entry.getString(field);
         if (text == null) {
             throw new IllegalStateException("an entry of CloudStack's answer lacks '" + field + "'");

@@ -1,11 +1,13 @@
 package io.quorumfence.coordinator.cloudstack;
 
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
+import io.quorumfence.coordinator.core.cloudstack.CloudForecast.Restart;
 import io.quorumfence.coordinator.core.cloudstack.CloudHost;
 import io.quorumfence.coordinator.core.cloudstack.CloudHost.Guests;
 import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
 import io.quorumfence.coordinator.core.cloudstack.HostMapping;
+import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
@@ -35,6 +37,16 @@ public final class CloudStackChecks {
     private static final String SETTINGS = "cloudstack-settings";
     private static final String STATE = "cloudstack-state";
     private static final String VMS = "cloudstack-vms";
+    private static final String CAPACITY = "cloudstack-capacity";
+    private static final String FORCED_STOPS = "allow.user.force.stop.vm";
+    /** What follows if the role lacks a command that neither stops nor starts anything. */
+    private static final Map<String, String> WITHOUT = new TreeMap<>(Map.of(
+            "listRouters", ", so routers are freed last, and a VM can wait 120 s for one that boots",
+            "listServiceOfferings", ", so each router and system VM is placed alone, which delays other starts",
+            "listStoragePools", ", so a nearly full host in another cluster of the zone slows the starts down",
+            "listAffinityGroups", ", so the forecast ignores affinity groups",
+            "listAccounts", ", so only the global value of " + FORCED_STOPS + " is checked"));
+
     private static final List<String> REQUIRED = List.of(
             "listHosts",
             "listAnnotations",
@@ -50,7 +62,8 @@ public final class CloudStackChecks {
     private static final List<String> COMMANDS = Stream.of(
                     REQUIRED.stream(),
                     Stream.of("listRouters", "listSystemVms", "listConfigurations"),
-                    Arrays.stream(Api.values()).map(Api::command))
+                    Arrays.stream(Api.values()).map(Api::command),
+                    WITHOUT.keySet().stream())
             .flatMap(Function.identity())
             .distinct()
             .toList();
@@ -67,6 +80,7 @@ public final class CloudStackChecks {
     private final BiPredicate<HostId, String> isNamed;
     private final ManagementApi api;
     private final RuleReader rules;
+    private final LossForecasts forecasts;
     private @Nullable Future<List<Finding>> running;
 
     /** One result, in the doctor's form. The level is OK, NOTE, WARN or FAIL. */
@@ -84,6 +98,34 @@ public final class CloudStackChecks {
         this.isNamed = isNamed;
         this.api = api;
         rules = new RuleReader(api);
+        forecasts = new LossForecasts(api, this::cellHosts, isNamed);
+    }
+
+    private Set<HostId> cellHosts() {
+        return gate.state().cell(cell).orElseThrow().agents().keySet();
+    }
+
+    /** Keeps the forecast for {@link #risks} current. */
+    void tick() {
+        forecasts.tick(
+                () -> outlooks().stream().anyMatch(vm -> vm.phase() == CloudOutlook.Phase.RESTARTING), gate.nowNs());
+    }
+
+    /** The running VMs that CloudStack would not restart, by the last reading. */
+    public Risks risks() {
+        return forecasts.risks(outlooks().stream()
+                .filter(CloudOutlook::isAwaited)
+                .map(CloudOutlook::vm)
+                .collect(Collectors.toSet()));
+    }
+
+    /** Asks CloudStack now what would become of the host's VMs. */
+    public Future<List<Restart>> forecast(HostId lost) {
+        return forecasts
+                .current()
+                .compose(all -> all.containsKey(lost)
+                        ? Future.succeededFuture(all.get(lost))
+                        : Future.failedFuture("CloudStack lists no capacity for " + lost + "; see qf cloudstack"));
     }
 
     /** Never fails. Callers at the same time share one run, which spares the management server. */
@@ -96,6 +138,8 @@ public final class CloudStackChecks {
                             hosts(),
                             retries(),
                             haTag(),
+                            forcedStops(answer.getJsonObject("capability").getString("cloudstackversion", "")),
+                            capacity(),
                             advice(
                                     "ha.vm.restart.hostup",
                                     "false"::equalsIgnoreCase,
@@ -135,7 +179,9 @@ public final class CloudStackChecks {
 
     private Future<List<Finding>> permission(String command) {
         boolean isRequired = REQUIRED.contains(command);
-        String effect = isRequired ? "" : ", so CloudStack frees the VMs concerned one by one, in 2 s each";
+        String effect = isRequired
+                ? ""
+                : WITHOUT.getOrDefault(command, ", so CloudStack frees the VMs concerned one by one, in 2 s each");
         return rules.mayCall(command)
                 .map(may -> may
                         ? List.of()
@@ -172,6 +218,67 @@ public final class CloudStackChecks {
                         SETTINGS,
                         "retries are not checked: " + cause.getMessage(),
                         "allow listConfigurations"));
+    }
+
+    /** Before 4.20 the setting did not bind administrators. Without listall, the user's own account is listed. */
+    private Future<List<Finding>> forcedStops(String version) {
+        if (version.matches("4\\.1?\\d\\..*")) {
+            return Future.succeededFuture(List.of());
+        }
+        return api.listIfAllowed("listAccounts", "account", Map.of("details", "min"))
+                .compose(own -> rules.setting(
+                        own.size() == 1
+                                ? Map.of(
+                                        "name",
+                                        FORCED_STOPS,
+                                        "accountid",
+                                        own.get(0).getString("id"))
+                                : Map.of("name", FORCED_STOPS)))
+                .map(value -> value.filter("false"::equalsIgnoreCase).isEmpty()
+                        ? List.<Finding>of()
+                        : one(
+                                "WARN",
+                                SETTINGS,
+                                FORCED_STOPS
+                                        + " is false, so CloudStack frees a dead host's VMs one by one, in 2 s each",
+                                "set it to true in the settings of the coordinator's account"))
+                .otherwise(cause -> one(
+                        "WARN",
+                        SETTINGS,
+                        FORCED_STOPS + " is not checked: " + cause.getMessage(),
+                        "allow listConfigurations"));
+    }
+
+    private Future<List<Finding>> capacity() {
+        return forecasts
+                .current()
+                .map(all -> all.entrySet().stream()
+                        .filter(host -> host.getValue().stream()
+                                .anyMatch(vm -> vm.cloud().isHa()))
+                        .map(host -> capacity(host.getKey(), host.getValue()))
+                        .toList())
+                .otherwise(cause -> one(
+                        "WARN",
+                        CAPACITY,
+                        "the spare capacity is not checked: " + cause.getMessage(),
+                        "check the user's role and the management server's load"));
+    }
+
+    private static Finding capacity(HostId host, List<Restart> restarts) {
+        String vms =
+                Phrases.count(restarts.stream().filter(vm -> vm.cloud().isHa()).count(), "HA VM");
+        List<String> problems = restarts.stream()
+                .map(Restart::problem)
+                .filter(why -> !why.isEmpty())
+                .toList();
+        return problems.isEmpty()
+                ? new Finding("OK", CAPACITY, "if " + host + " fails, CloudStack has room for its " + vms, "")
+                : new Finding(
+                        "WARN",
+                        CAPACITY,
+                        "if " + host + " fails, " + problems.size() + " of its " + vms + " would stay down. "
+                                + problems.stream().distinct().collect(Collectors.joining(" ")),
+                        "add capacity or change that setting; qf plan --lose " + host + " lists the VMs");
     }
 
     private Future<List<Finding>> haTag() {
@@ -245,8 +352,7 @@ public final class CloudStackChecks {
         return new CloudStackCalls(api)
                 .listHosts()
                 .compose(listed -> {
-                    Set<HostId> hosts =
-                            gate.state().cell(cell).orElseThrow().agents().keySet();
+                    Set<HostId> hosts = cellHosts();
                     List<CloudHost> plain = listed.stream()
                             .map(host -> CloudStackCalls.host(host, List.of(), List.of(), Guests.NONE))
                             .toList();

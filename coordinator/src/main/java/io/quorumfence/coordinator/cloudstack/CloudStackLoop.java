@@ -8,16 +8,22 @@ import io.quorumfence.coordinator.core.cloudstack.CloudCommand;
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Call;
 import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
+import io.quorumfence.coordinator.core.cloudstack.CloudVm;
+import io.quorumfence.coordinator.core.cloudstack.VmKind;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out one planner's commands and decides nothing. It has no timer of its own, so the simulator runs it too. */
@@ -29,6 +35,9 @@ public final class CloudStackLoop {
 
     private final CloudStackPlanner planner;
     private final CloudStackCalls calls;
+    private final CapacityReader capacity;
+    private final VmJobs jobs;
+    private final CommentQueue comments;
     private final Surroundings around;
     /** The last outcome of each call about a VM that keeps failing. */
     private final Map<Call, String> failing = new HashMap<>();
@@ -56,6 +65,9 @@ public final class CloudStackLoop {
         this.planner = planner;
         this.around = around;
         calls = new CloudStackCalls(new ManagementApi(link));
+        capacity = new CapacityReader(calls);
+        jobs = new VmJobs(calls.api(), around::nowNs);
+        comments = new CommentQueue(calls);
     }
 
     public void tick() {
@@ -63,7 +75,16 @@ public final class CloudStackLoop {
             rulesDueNs = around.nowNs() + RULES_KEPT_NS;
             calls.rules().forget();
         }
-        planner.tick(around.gate(), around.nowNs()).forEach(this::carryOut);
+        List<VmId> ofUsers = new ArrayList<>();
+        for (CloudCommand command : planner.tick(around.gate(), around.nowNs())) {
+            if (command instanceof CloudCommand.ReadVm read
+                    && planner.kind(read.vm()).equals(Optional.of(VmKind.USER))) {
+                ofUsers.add(read.vm());
+            } else {
+                carryOut(command);
+            }
+        }
+        readUserVms(ofUsers);
     }
 
     private void carryOut(CloudCommand command) {
@@ -71,8 +92,12 @@ public final class CloudStackLoop {
             readHosts();
         } else if (command instanceof CloudCommand.ReadVm read) {
             readVm(read.vm());
+        } else if (command instanceof CloudCommand.ReadSnapshot read) {
+            readSnapshot(read);
         } else if (command instanceof Call call) {
-            send(call);
+            send(call, call.api().isStop() ? call.stopJob() : "");
+        } else if (command instanceof CloudCommand.NumberedStart start) {
+            send(start.call(), start.job());
         } else if (command instanceof CloudCommand.Note note) {
             around.record(note.host(), note.vm(), note.text());
         }
@@ -92,15 +117,46 @@ public final class CloudStackLoop {
                 });
     }
 
+    private void readSnapshot(CloudCommand.ReadSnapshot asked) {
+        capacity.snapshot(asked).compose(found -> readHooks().map(found)).onComplete(read -> {
+            if (read.failed()) {
+                planner.snapshotUnread(String.valueOf(read.cause().getMessage()), around.nowNs());
+            } else {
+                planner.snapshotRead(read.result(), around.gate(), around.nowNs())
+                        .forEach(this::carryOut);
+            }
+        });
+    }
+
     private void readVm(VmId vm) {
-        calls.vm(vm, read -> planner.needsStarts(vm, read))
-                .compose(found -> readHooks().map(found))
-                .onComplete(read -> {
-                    List<CloudCommand> commands = read.failed()
-                            ? planner.vmUnread(vm, String.valueOf(read.cause().getMessage()), around.nowNs())
-                            : planner.vmRead(vm, read.result().orElse(null), around.gate(), around.nowNs());
-                    commands.forEach(this::carryOut);
-                });
+        Predicate<CloudVm> needsStarts = read -> planner.needsStarts(vm, read);
+        handOver(
+                vm,
+                planner.kind(vm)
+                        .map(kind -> calls.vm(kind, vm, needsStarts))
+                        .orElseGet(() -> calls.vm(vm, needsStarts)));
+    }
+
+    private void readUserVms(List<VmId> vms) {
+        Future<Map<VmId, JsonObject>> entries = calls.entries(VmKind.USER, vms);
+        for (VmId vm : vms) {
+            handOver(vm, entries.compose(found -> {
+                JsonObject entry = found.get(vm);
+                return entry == null
+                        ? calls.vm(vm, read -> planner.needsStarts(vm, read))
+                        : calls.vm(VmKind.USER, entry, read -> planner.needsStarts(vm, read))
+                                .map(Optional::of);
+            }));
+        }
+    }
+
+    private void handOver(VmId vm, Future<Optional<CloudVm>> reading) {
+        reading.compose(found -> readHooks().map(found)).onComplete(read -> {
+            List<CloudCommand> commands = read.failed()
+                    ? planner.vmUnread(vm, String.valueOf(read.cause().getMessage()), around.nowNs())
+                    : planner.vmRead(vm, read.result().orElse(null), around.gate(), around.nowNs());
+            commands.forEach(this::carryOut);
+        });
     }
 
     private Future<?> readHooks() {
@@ -127,25 +183,52 @@ public final class CloudStackLoop {
      * The first line is there even if the coordinator dies during the call. Retries for VMs and their marks would flood
      * the history, so it gets only their new outcomes.
      */
-    private void send(Call call) {
-        String command = call.api().command();
+    private void send(Call call, String job) {
         if (!call.isVmMark() && !failing.containsKey(call)) {
-            around.record(call.host(), call.vm(), "calling " + command + ": " + call.why());
+            around.record(call.host(), call.vm(), "calling " + call.api().command() + ": " + call.why());
         }
-        calls.send(call).onComplete(result -> {
-            String outcome = result.succeeded()
-                    ? " succeeded"
-                    : (result.cause() instanceof ManagementApi.Refused ? " failed: " : " has no known result: ")
-                            + result.cause().getMessage();
-            if (failing.size() > FAILING_MAX) {
-                failing.clear();
-            }
-            String before = result.failed() && call.vm() != null ? failing.put(call, outcome) : failing.remove(call);
-            if (!outcome.equals(before) && (!call.isVmMark() || (result.failed() && call.api() == Api.MARK))) {
-                around.record(call.host(), call.vm(), command + outcome);
-            }
-            planner.callEnded(
-                    call, result.failed() ? String.valueOf(result.cause().getMessage()) : "", around.nowNs());
-        });
+        if (call.vm() == null || call.isVmMark()) {
+            (call.isVmMark() ? comments.send(call) : calls.send(call)).onComplete(result -> ended(call, result));
+        } else {
+            calls.submit(call, job).onComplete(answer -> answered(call, job, answer));
+        }
+    }
+
+    private void answered(Call call, String job, AsyncResult<String> answer) {
+        VmId vm = Objects.requireNonNull(call.vm());
+        boolean isTaken = !job.isEmpty() && answer.cause() instanceof ManagementApi.Refused no && no.isDuplicate();
+        if (answer.failed() && !isTaken) {
+            ended(call, answer);
+            return;
+        }
+        if (isTaken && !failing.containsKey(call)) {
+            String what = call.api().isStop() ? " was already requested" : " is put off behind another request's start";
+            around.record(call.host(), vm, call.api().command() + what);
+        }
+        if (!call.api().isStop()) {
+            planner.startAnswered(vm, isTaken, around.gate(), around.nowNs()).forEach(this::carryOut);
+        }
+        // Whoever has requested a stop, it is the same job.
+        if (call.api().isStop() || !isTaken) {
+            jobs.await(vm, call.api(), isTaken ? job : answer.result()).onComplete(result -> ended(call, result));
+        }
+    }
+
+    private void ended(Call call, AsyncResult<?> result) {
+        String outcome = result.succeeded()
+                ? " succeeded"
+                : (result.cause() instanceof ManagementApi.Refused ? " failed: " : " has no known result: ")
+                        + result.cause().getMessage();
+        if (failing.size() > FAILING_MAX) {
+            failing.clear();
+        }
+        String before = result.failed() && call.vm() != null ? failing.put(call, outcome) : failing.remove(call);
+        if (!outcome.equals(before) && (!call.isVmMark() || (result.failed() && call.api() == Api.MARK))) {
+            around.record(call.host(), call.vm(), call.api().command() + outcome);
+        }
+        if (call.api().isStop() && result.cause() instanceof ManagementApi.Refused no && no.isOfJob) {
+            planner.stopJobFailed(Objects.requireNonNull(call.vm()));
+        }
+        planner.callEnded(call, result.failed() ? String.valueOf(result.cause().getMessage()) : "", around.nowNs());
     }
 }

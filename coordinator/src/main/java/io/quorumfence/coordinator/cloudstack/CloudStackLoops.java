@@ -41,10 +41,13 @@ public final class CloudStackLoops {
             CloudStackPlanner planner = new CloudStackPlanner(cell, settings.dryRun(), isNamed);
             ManagementLink link = new HttpManagementLink(vertx, settings);
             CloudStackLoop loop = new CloudStackLoop(planner, link, new InCoordinator(cell, gate, history));
+            CloudStackChecks checked = new CloudStackChecks(cell, gate, planner, isNamed, new ManagementApi(link));
+            checks.put(cell, checked);
             AtomicBoolean isReady = new AtomicBoolean();
             vertx.setPeriodic(CloudStackLoop.TICK_MS, id -> {
                 if (!gate.isStopped()) {
                     loop.tick();
+                    checked.tick();
                     isReady.set(planner.obstacle(gate.state(), gate.nowNs()).isEmpty());
                 }
             });
@@ -52,7 +55,6 @@ public final class CloudStackLoops {
                     .description("1 while CloudStack answers and every host enforces the hook")
                     .tag("cell", cell.value())
                     .register(meters);
-            checks.put(cell, new CloudStackChecks(cell, gate, planner, isNamed, new ManagementApi(link)));
         });
         return checks;
     }

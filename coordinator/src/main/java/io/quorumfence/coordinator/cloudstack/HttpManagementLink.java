@@ -31,7 +31,8 @@ import javax.crypto.spec.SecretKeySpec;
 final class HttpManagementLink implements ManagementLink {
     private static final int CONNECT_MS = 2_000;
     private static final long ANSWER_MS = 30_000;
-    private static final int CONNECTIONS = 16;
+    /** More than the planner and the checks use at once, so that no signed request waits for a connection. */
+    private static final int CONNECTIONS = 256;
 
     private final Vertx vertx;
     private final CloudStackSettings settings;

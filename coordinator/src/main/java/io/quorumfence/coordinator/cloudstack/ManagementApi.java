@@ -19,9 +19,9 @@ final class ManagementApi {
     private static final int PAGES_MAX = 200;
     private static final int TEXT_MAX = 300;
     private static final long FIRST_POLL_MS = 200;
-    private static final long LONGEST_POLL_MS = 3_000;
-    private static final int QUICK_POLLS = 6;
-    private static final int POLLS_MAX = 200;
+    private static final long LONGEST_POLL_MS = 2_000;
+    private static final int QUICK_POLLS = 4;
+    private static final int POLLS_MAX = 300;
 
     private final ManagementLink link;
 
@@ -33,10 +33,18 @@ final class ManagementApi {
         static final int PARAMETER = 431;
 
         final int code;
+        /** The request was accepted, and its job failed. */
+        final boolean isOfJob;
 
-        Refused(JsonObject error) {
+        Refused(JsonObject error, boolean isOfJob) {
             super("error " + error.getValue("errorcode") + ": " + line(error.getValue("errortext")));
             code = error.getInteger("errorcode", 0);
+            this.isOfJob = isOfJob;
+        }
+
+        /** The request's job id exists. The code is 431 while that job is pending, and 530 afterwards. */
+        boolean isDuplicate() {
+            return !isOfJob && String.valueOf(getMessage()).contains("already exists");
         }
 
         /** The user's role lacks the command. */
@@ -63,7 +71,7 @@ final class ManagementApi {
                 return Future.failedFuture("the answer to " + command + " is not of CloudStack's API");
             }
             return content.containsKey("errorcode")
-                    ? Future.failedFuture(new Refused(content))
+                    ? Future.failedFuture(new Refused(content, false))
                     : Future.succeededFuture(content);
         });
     }
@@ -88,31 +96,41 @@ final class ManagementApi {
         });
     }
 
+    /** The same, but empty if the user's role lacks the command. */
+    Future<List<JsonObject>> listIfAllowed(String command, String item, Map<String, String> parameters) {
+        return ifRefused(list(command, item, parameters), Refused::isDenial, List.of());
+    }
+
     /** Succeeds when the command, and its job if it has one, has succeeded. */
     Future<Void> change(String command, Map<String, String> parameters) {
-        return change(command, parameters, 0);
-    }
-
-    /** The same for a VM's job. It waits in a queue, and many may run, so the quick first polls are left out. */
-    Future<Void> changeVm(String command, Map<String, String> parameters) {
-        return change(command, parameters, QUICK_POLLS);
-    }
-
-    private Future<Void> change(String command, Map<String, String> parameters, int skippedPolls) {
         return request(command, parameters)
                 .compose(answer -> answer.containsKey("jobid")
-                        ? Future.future(done -> await(answer.getString("jobid"), skippedPolls, done))
+                        ? Future.future(done -> await(answer.getString("jobid"), 0, done))
                         : Future.succeededFuture());
+    }
+
+    /** Succeeds when a VM's job has. Such a job waits in a queue, so the quick first polls are left out. */
+    Future<Void> awaitQueued(String job) {
+        return Future.future(done -> await(job, QUICK_POLLS, done));
+    }
+
+    /** Fails if the job has failed. */
+    Future<Boolean> hasSucceeded(String job) {
+        return request("queryAsyncJobResult", Map.of("jobid", job)).map(answer -> switch (answer.getInteger(
+                "jobstatus")) {
+            case 0 -> false;
+            case 1 -> true;
+            default -> throw new Refused(answer.getJsonObject("jobresult", new JsonObject()), true);
+        });
+    }
+
+    Future<?> pause(long ms) {
+        return link.pause(ms);
     }
 
     private void await(String job, int polls, Promise<Void> done) {
         link.pause(Math.min(LONGEST_POLL_MS, FIRST_POLL_MS * (polls + 1)))
-                .compose(now -> request("queryAsyncJobResult", Map.of("jobid", job)))
-                .map(answer -> switch (answer.getInteger("jobstatus")) {
-                    case 0 -> false;
-                    case 1 -> true;
-                    default -> throw new Refused(answer.getJsonObject("jobresult", new JsonObject()));
-                })
+                .compose(now -> hasSucceeded(job))
                 .onFailure(done::fail)
                 .onSuccess(isDone -> {
                     if (isDone) {
@@ -120,9 +138,13 @@ final class ManagementApi {
                     } else if (polls < POLLS_MAX) {
                         await(job, polls + 1, done);
                     } else {
-                        done.fail("job " + job + " is still pending after ten minutes");
+                        done.fail(overdue(job));
                     }
                 });
+    }
+
+    static String overdue(String job) {
+        return "job " + job + " is still pending after ten minutes";
     }
 
     /** CloudStack leaves out an empty list. */

@@ -1,33 +1,103 @@
 package io.quorumfence.coordinator.cloudstack;
 
+import io.quorumfence.coordinator.core.cloudstack.CloudCapacity;
+import io.quorumfence.coordinator.core.cloudstack.CloudCapacity.Thresholds;
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
 import io.quorumfence.coordinator.core.cloudstack.CloudRules;
+import io.quorumfence.coordinator.core.cloudstack.CloudSize;
 import io.quorumfence.coordinator.core.cloudstack.VmKind;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads CloudStack's settings and the user's permissions, and keeps each answer until {@link #forget}. */
 final class RuleReader {
+    private static final double DEFAULT_THRESHOLD = 0.85;
+
     private final ManagementApi api;
     private final Map<String, Future<CloudRules>> byZone = new HashMap<>();
+    private final Map<String, Future<Optional<Thresholds>>> byCluster = new HashMap<>();
+    private final Map<String, Future<Boolean>> zoneWide = new HashMap<>();
+    private final Map<String, Future<Optional<CloudSize>>> byOffering = new HashMap<>();
 
     RuleReader(ManagementApi api) {
         this.api = api;
     }
 
     void forget() {
-        byZone.clear();
+        Stream.of(byZone, byCluster, zoneWide, byOffering).forEach(Map::clear);
     }
 
     Future<CloudRules> of(String zone) {
-        return byZone.compute(zone, (key, known) -> known == null || known.failed() ? read(zone) : known);
+        return kept(byZone, zone, () -> read(zone));
+    }
+
+    private static <T> Future<T> kept(Map<String, Future<T>> answers, String key, Supplier<Future<T>> read) {
+        return answers.compute(key, (same, known) -> known == null || known.failed() ? read.get() : known);
+    }
+
+    /** Empty if they are switched off. CloudStack's defaults if the user may not read settings. */
+    Future<Optional<Thresholds>> thresholds(String cluster) {
+        return kept(byCluster, cluster, () -> {
+            Future<Optional<String>> enabled = setting(Map.of("name", "cluster.threshold.enabled"));
+            Future<Double> memory = threshold(CloudCapacity.MEMORY_THRESHOLD, cluster);
+            Future<Double> cpu = threshold(CloudCapacity.CPU_THRESHOLD, cluster);
+            return ManagementApi.ifRefused(
+                    Future.all(enabled, memory, cpu)
+                            .map(all -> Optional.of(new Thresholds(memory.result(), cpu.result()))
+                                    .filter(any -> !enabled.result().orElse("").equalsIgnoreCase("false"))),
+                    ManagementApi.Refused::isDenial,
+                    Optional.of(new Thresholds(DEFAULT_THRESHOLD, DEFAULT_THRESHOLD)));
+        });
+    }
+
+    private Future<Double> threshold(String name, String cluster) {
+        return setting(Map.of("name", name, "clusterid", cluster))
+                .map(value -> value.map(String::strip)
+                        .filter(text -> text.matches("\\d*\\.?\\d+"))
+                        .map(Double::parseDouble)
+                        .orElse(DEFAULT_THRESHOLD));
+    }
+
+    /** Whether a VM may start in another cluster of the zone. True if CloudStack does not tell. */
+    Future<Boolean> hasZoneWideStorage(String zone) {
+        Map<String, String> filter = Map.of("zoneid", zone, "scope", "ZONE");
+        return kept(
+                zoneWide,
+                zone,
+                () -> ManagementApi.ifRefused(
+                        api.list("listStoragePools", "storagepool", filter).map(pools -> !pools.isEmpty()),
+                        any -> true,
+                        true));
+    }
+
+    /** The size of the routers or system VMs with this offering. Empty if CloudStack does not tell. */
+    Future<Optional<CloudSize>> systemSize(String offering) {
+        Map<String, String> filter = Map.of("id", offering, "issystem", "true");
+        return kept(
+                byOffering,
+                offering,
+                () -> ManagementApi.ifRefused(
+                        api.list("listServiceOfferings", "serviceoffering", filter)
+                                .map(found -> found.stream().findFirst().flatMap(RuleReader::size)),
+                        any -> true,
+                        Optional.empty()));
+    }
+
+    /** Of a user's VM or an offering. */
+    static Optional<CloudSize> size(JsonObject entry) {
+        return Stream.of("memory", "cpunumber", "cpuspeed").allMatch(entry::containsKey)
+                ? Optional.of(new CloudSize(
+                        entry.getLong("memory") << 20, entry.getLong("cpunumber") * entry.getLong("cpuspeed")))
+                : Optional.empty();
     }
 
     /** CloudStack's HA reads only the global value of force.ha, although a cluster can have its own. */

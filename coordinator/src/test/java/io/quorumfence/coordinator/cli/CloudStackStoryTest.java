@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What an operator reads while CloudStack fails to restart a dead host's VM. */
 @Extended
 class CloudStackStoryTest {
-    private static final String REASON = "CloudStack failed to start it: error 533: No capacity.";
+    private static final String REASON = "CloudStack failed to start it: error 530: No capacity.";
 
     private final QfRun qf = new QfRun();
     private final RealReplies server = new RealReplies();

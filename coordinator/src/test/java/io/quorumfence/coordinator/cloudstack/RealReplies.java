@@ -40,7 +40,7 @@ public final class RealReplies implements ManagementLink {
                     case "queryAsyncJobResult" -> recorded("queryAsyncJobResult-declare");
                     case "declareHostAsDegraded" ->
                         made(JsonObject.of("jobid", "a780a933-8db5-4eca-b3ed-fc93b5891cd9"));
-                    case "startVirtualMachine" -> made(JsonObject.of("errorcode", 533, "errortext", "No capacity"));
+                    case "startVirtualMachine" -> made(JsonObject.of("errorcode", 530, "errortext", "No capacity"));
                     case "listCapabilities" ->
                         made(JsonObject.of("capability", JsonObject.of("cloudstackversion", "4.19.1.2")));
                     case "listApis" -> made(JsonObject.of("api", List.of(JsonObject.of("name", query.get("name")))));
@@ -68,7 +68,12 @@ public final class RealReplies implements ManagementLink {
     }
 
     private static JsonObject recorded(String name) {
-        try (InputStream file = RealReplies.class.getResourceAsStream("/cloudstack-4.19.1.2/" + name + ".json")) {
+        return recordedAt("4.19.1.2/" + name);
+    }
+
+    /** @param path begins with the release */
+    static JsonObject recordedAt(String path) {
+        try (InputStream file = RealReplies.class.getResourceAsStream("/cloudstack-" + path + ".json")) {
             return new JsonObject(new String(file.readAllBytes(), UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,10 @@ public final class TestCloud {
     private static final long DISCONNECT_MS = 50;
     private static final long POLL_MS = 1_000;
     private static final long PEER_THRESHOLD_MS = 150_000;
+    /** From the choice of a host to the allocation on it. */
+    private static final long PLANNING_MS = 300;
+
+    private static final long ROUTER_SLEEP_MS = 120_000;
 
     /** Time, and the hypervisors. Callbacks come on the server's thread. */
     public interface World {
@@ -63,6 +69,17 @@ public final class TestCloud {
         public String state = "Up";
         public String resourceState = "Enabled";
         public boolean hostHa;
+        public String zone = "zone1";
+        /** Without overprovisioning. */
+        public long memoryMiB = 1_048_576;
+
+        public long cpuMhz = 1_000_000;
+        /** Taken by VMs that the test does not model. */
+        public long otherMiB;
+        /** What failed allocations have released although they had taken nothing. */
+        long lostMiB;
+
+        long lostMhz;
         /** The management server that its agent is connected to. */
         public Server server = new Server("cloud1", "192.0.2.200");
 
@@ -89,11 +106,25 @@ public final class TestCloud {
         /** How long it stays Starting after libvirt has started it. */
         public long bootMs;
 
+        public long memoryMiB = 1_024;
+        public long cpuMhz = 500;
+        /** Its affinity group, a key of {@link TestCloud#groups}. */
+        public @Nullable String group;
+
         private int updated;
 
         private Vm(String id, Host host) {
             this.id = id;
             this.host = host;
+        }
+
+        public String name() {
+            return "vm-" + id.substring(32);
+        }
+
+        /** As CloudStack's errors name it. */
+        String described() {
+            return "VM instance {\"instanceName\":\"" + name() + "\",\"uuid\":\"" + id + "\"}";
         }
 
         private void become(String next, @Nullable Host on) {
@@ -117,7 +148,6 @@ public final class TestCloud {
         static final int PARAMETER = 431;
         static final int UNSUPPORTED = 432;
         static final int INTERNAL = 530;
-        static final int CAPACITY = 533;
 
         final int code;
 
@@ -138,6 +168,8 @@ public final class TestCloud {
             "60",
             "cluster.heartbeat.threshold",
             String.valueOf(PEER_THRESHOLD_MS)));
+    /** The type of each affinity group: "host affinity" or "host anti-affinity". */
+    public final Map<String, String> groups = new TreeMap<>();
     /** The VMs that a forced stop has hit on a connected host. */
     public final List<String> killed = new ArrayList<>();
 
@@ -146,6 +178,8 @@ public final class TestCloud {
     final Map<String, Vm> vms = new LinkedHashMap<>();
     /** Newest first. */
     final List<Event> events = new ArrayList<>();
+
+    public final HostAllocator allocator = new HostAllocator(this);
 
     private final WorkQueue queue;
     /** Servers that have died, and that their peers have not given up yet. */
@@ -156,6 +190,8 @@ public final class TestCloud {
     public TestCloud(World world) {
         this.world = world;
         queue = new WorkQueue(world);
+        settings.putAll(HostAllocator.DEFAULTS);
+        settings.put("allow.user.force.stop.vm", "true");
     }
 
     public Host addHost(String name, String address) {
@@ -318,34 +354,52 @@ public final class TestCloud {
                 result.accept(error);
             };
             if (vm.state.equals("Stopped")) {
-                vm.become("Starting", null);
-                prepare(vm, ended);
+                place(vm, Set.of(), ended);
             } else {
                 ended.accept("");
             }
         });
     }
 
+    /** Other starts do not see the choice until the allocation, which can then fail. */
+    private void place(Vm vm, Set<Host> avoided, Consumer<String> result) {
+        vm.become("Starting", null);
+        Optional<Host> chosen = allocator.choose(vm, avoided);
+        if (!vm.fault.isEmpty() || chosen.isEmpty()) {
+            result.accept(
+                    vm.fault.isEmpty()
+                            ? "Unable to start a VM [" + vm.id + "] due to [Unable to create a deployment for "
+                                    + vm.described() + " after 2 attempts]."
+                            : vm.fault);
+            return;
+        }
+        Host host = chosen.get();
+        world.after(PLANNING_MS, () -> {
+            if (allocator.allocate(vm, host)) {
+                vm.become("Starting", host);
+                prepare(vm, () -> startOn(host, vm, avoided, result), result);
+            } else {
+                result.accept("Unable to orchestrate start " + vm.described()
+                        + " due to [Host does not have enough capacity for vm 62].");
+            }
+        });
+    }
+
     /** A router that is recorded as Running is not started, even if its host is gone. */
-    private void prepare(Vm vm, Consumer<String> result) {
+    private void prepare(Vm vm, Runnable prepared, Consumer<String> failed) {
         Vm router = vm.router;
-        if (!vm.fault.isEmpty()) {
-            result.accept(vm.fault);
-        } else if (router == null || (router.state.equals("Running") && isReachable(router))) {
-            startOn(
-                    hosts.values().stream()
-                            .filter(host -> host.state.equals("Up") && host.resourceState.equals("Enabled"))
-                            .toList(),
-                    vm,
-                    result);
+        if (router == null || (router.state.equals("Running") && isReachable(router))) {
+            prepared.run();
         } else if (router.state.equals("Running")) {
-            result.accept("the DHCP entry cannot be sent to the router");
+            failed.accept("the DHCP entry cannot be sent to the router");
+        } else if (router.state.equals("Starting")) {
+            world.after(ROUTER_SLEEP_MS, () -> prepare(vm, prepared, failed));
         } else {
             start(router, error -> {
                 if (error.isEmpty()) {
-                    prepare(vm, result);
+                    prepare(vm, prepared, failed);
                 } else {
-                    result.accept(error);
+                    failed.accept(error);
                 }
             });
         }
@@ -355,20 +409,17 @@ public final class TestCloud {
         return vm.host != null && vm.host.state.equals("Up");
     }
 
-    private void startOn(List<Host> left, Vm vm, Consumer<String> result) {
-        if (left.isEmpty()) {
-            result.accept("no host could start the VM");
-            return;
-        }
-        vm.become("Starting", left.get(0));
-        world.start(vm.id, left.get(0).name, started -> {
+    private void startOn(Host host, Vm vm, Set<Host> avoided, Consumer<String> result) {
+        world.start(vm.id, host.name, started -> {
             if (started) {
                 world.after(vm.bootMs, () -> {
-                    vm.become("Running", left.get(0));
+                    vm.become("Running", host);
                     result.accept("");
                 });
             } else {
-                startOn(left.subList(1, left.size()), vm, result);
+                Set<Host> more = new HashSet<>(avoided);
+                more.add(host);
+                place(vm, more, result);
             }
         });
     }

@@ -58,6 +58,7 @@ public final class TestCloudApi {
     /** How long a job waits in the queue. */
     public long queueMs = 100;
 
+    public boolean hasZoneWideStorage;
     public String version = "4.22.0.0";
 
     private final TestCloud cloud;
@@ -102,14 +103,25 @@ public final class TestCloudApi {
     private JsonObject read(String command, Map<String, String> query) {
         return switch (command) {
             case "listCapabilities" -> JsonObject.of("capability", JsonObject.of("cloudstackversion", version));
-            case "listApis" ->
+            case "listApis" -> {
+                if (denied.contains(query.get("name"))) {
+                    throw new Refusal(Refusal.INTERNAL, "Api Discovery plugin was unable to find an api by that name");
+                }
+                yield page("api", Stream.of(JsonObject.of("name", query.get("name"))), query);
+            }
+            case "listAccounts" -> page("account", Stream.of(JsonObject.of("id", "account1")), query);
+            case "listServiceOfferings" ->
+                page("serviceoffering", Stream.of(size(find(cloud.vms, query, "id"))), query);
+            case "listStoragePools" ->
+                page("storagepool", Stream.of(JsonObject.of("scope", "ZONE")).filter(any -> hasZoneWideStorage), query);
+            case "listAffinityGroups" ->
                 page(
-                        "api",
-                        Stream.of(JsonObject.of("name", query.get("name")))
-                                .filter(api -> !denied.contains(query.get("name"))),
+                        "affinitygroup",
+                        cloud.groups.entrySet().stream()
+                                .map(group -> JsonObject.of("id", group.getKey(), "type", group.getValue())),
                         query);
             case "listConfigurations" -> page("configuration", settings(query), query);
-            case "listHosts" -> page("host", cloud.hosts.values().stream().map(this::json), query);
+            case "listHosts" -> page("host", cloud.hosts.values().stream().map(host -> json(host, query)), query);
             case "listAnnotations" -> page("annotation", annotations(query), query);
             case "listVirtualMachines" -> page("virtualmachine", vms(Type.USER, query), query);
             case "listRouters" -> page("router", vms(Type.ROUTER, query), query);
@@ -182,11 +194,14 @@ public final class TestCloudApi {
                 if (error.isEmpty()) {
                     job.status = 1;
                 } else {
-                    job.fail(new Refusal(starts ? Refusal.CAPACITY : Refusal.INTERNAL, error));
+                    job.fail(new Refusal(Refusal.INTERNAL, error));
                 }
             };
-            if (!starts) {
-                cloud.stop(vm, "true".equals(query.get("forced")), result);
+            boolean isForced = "true".equals(query.get("forced"));
+            if (isForced && vm.type == Type.USER && "false".equals(cloud.settings.get("allow.user.force.stop.vm"))) {
+                result.accept("Account does not have the permission to force stop the vm.");
+            } else if (!starts) {
+                cloud.stop(vm, isForced, result);
             } else if (vm.state.equals("Running")) {
                 throw new Refusal(Refusal.PARAMETER, "the VM is already running");
             } else {
@@ -200,8 +215,12 @@ public final class TestCloudApi {
     }
 
     private JsonObject submit(String id, String resource, Consumer<Job> work) {
-        if (jobs.containsKey(id)) {
-            throw new Refusal(Refusal.PARAMETER, "UUID: " + id + " already exists");
+        Job earlier = jobs.get(id);
+        if (earlier != null) {
+            throw earlier.status == 0
+                    ? new Refusal(
+                            Refusal.PARAMETER, "UUID: " + id + " already exists so can't create/update with custom id")
+                    : new Refusal(Refusal.INTERNAL, "Entity already exists ");
         }
         Job job = new Job(resource);
         jobs.put(id, job);
@@ -240,13 +259,19 @@ public final class TestCloudApi {
                 .map(setting -> JsonObject.of("name", setting.getKey(), "value", setting.getValue()));
     }
 
-    private JsonObject json(Host host) {
+    private JsonObject json(Host host, Map<String, String> query) {
         JsonObject json = JsonObject.of("id", host.id, "name", host.name, "ipaddress", host.address)
-                .put("zoneid", "zone1")
+                .put("zoneid", host.zone)
                 .put("clusterid", host.cluster)
                 .put("state", host.state)
                 .put("resourcestate", host.resourceState)
                 .put("hostha", JsonObject.of("haenable", host.hostHa));
+        if (wants(query, "capacity")) {
+            json.put("memorywithoverprovisioning", String.valueOf(cloud.allocator.totalMiB(host) << 20))
+                    .put("cpuwithoverprovisioning", String.valueOf(cloud.allocator.totalMhz(host)))
+                    .put("memoryallocated", cloud.allocator.allocatedMiB(host) << 20)
+                    .put("cpuallocatedvalue", cloud.allocator.allocatedMhz(host));
+        }
         return withJob(host.state.equals("Up") ? json.put("managementserverid", "id-" + host.server.name()) : json);
     }
 
@@ -257,12 +282,31 @@ public final class TestCloudApi {
                 .map(one -> JsonObject.of("id", "id-" + one.name(), "name", one.name(), "serviceip", one.address()));
     }
 
-    private JsonObject json(Vm vm) {
-        JsonObject json =
-                JsonObject.of("id", vm.id, "name", "vm-" + vm.id.substring(32), "state", vm.state, "zoneid", "zone1");
+    private static boolean wants(Map<String, String> query, String detail) {
+        return query.getOrDefault("details", detail).contains(detail);
+    }
+
+    private static JsonObject size(Vm vm) {
+        return JsonObject.of("memory", vm.memoryMiB, "cpunumber", 1, "cpuspeed", vm.cpuMhz);
+    }
+
+    /** A network has its router's id. A router or system VM has an offering of its own, with its id. */
+    private JsonObject json(Vm vm, Map<String, String> query) {
+        JsonObject json = JsonObject.of("id", vm.id, "name", vm.name(), "state", vm.state, "zoneid", "zone1");
+        Vm router = vm.type == Type.ROUTER ? vm : vm.router;
+        if (router != null && wants(query, "nics")) {
+            json.put("nic", JsonArray.of(JsonObject.of("networkid", router.id)));
+        }
+        if (vm.group != null && wants(query, "affgrp")) {
+            json.put("affinitygroup", JsonArray.of(JsonObject.of("id", vm.group)));
+        }
         if (vm.type == Type.USER) {
             json.put("haenable", vm.isHa).put("pooltype", vm.pool);
-        } else if (vm.type == Type.PROXY) {
+            json.mergeIn(wants(query, "servoff") ? size(vm) : new JsonObject());
+        } else {
+            json.put("serviceofferingid", vm.id);
+        }
+        if (vm.type == Type.PROXY) {
             json.put("systemvmtype", "consoleproxy");
         }
         if (vm.host != null) {
@@ -286,7 +330,8 @@ public final class TestCloudApi {
                 : cloud.vms.values().stream().filter(vm -> type == Type.PROXY || isVisible(vm.project, query));
         return visible.filter(vm -> vm.type == type && matches(query, "state", vm.state))
                 .filter(vm -> matches(query, "hostid", vm.host == null ? "" : vm.host.id))
-                .map(this::json);
+                .filter(vm -> query.getOrDefault("ids", vm.id).contains(vm.id))
+                .map(vm -> json(vm, query));
     }
 
     private Stream<JsonObject> events(Map<String, String> query) {

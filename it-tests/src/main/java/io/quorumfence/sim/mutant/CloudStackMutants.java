@@ -13,12 +13,15 @@ final class CloudStackMutants {
     private static final String VMS = "FollowedVms.java";
     private static final String EVENTS = "VmEvents.java";
     private static final String RULES = "CloudRules.java";
+    private static final String PACER = "StartPacer.java";
+    private static final String RACE = "StartRace.java";
+    private static final String LOOP = "CloudStackLoop.java";
     private static final String CALLS = "CloudStackCalls.java";
 
     private CloudStackMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofPreconditions(), ofHosts(), ofVms(), ofRestarts(), ofStops())
+        return Stream.of(ofPreconditions(), ofHosts(), ofVms(), ofRestarts(), ofStops(), ofRouters(), ofPlacement())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -59,7 +62,7 @@ final class CloudStackMutants {
                 of(
                         "old-proof-stands",
                         "rejoin-between-calls",
-                        "CloudStackLoop.java",
+                        LOOP,
                         "private void readHosts() {",
                         "private void readHosts() { GateState early = around.gate(); long earlyNs = around.nowNs();",
                         "hostsRead(read.result(), around.gate(), around.nowNs())",
@@ -84,7 +87,14 @@ final class CloudStackMutants {
                 of("retry-outranks-owner", "refused-vm-retried", EVENTS, " && !isOfHa(event)", ""),
                 of("report-is-an-owner", "refused-vm-missing", EVENTS, " && !isReport(event)", ""),
                 of("any-vm-is-started", "without-ha", RULES, "hasHaFlag ||", "true ||"),
-                of("running-vm-is-started", "refused-vm-alive", VM, "!now.isListed()", "true"),
+                of(
+                        "running-vm-is-started",
+                        "refused-vm-alive",
+                        PLANNER,
+                        "sight.isListed(vm)",
+                        "false",
+                        "sight::isListed",
+                        "vm -> false"),
                 of("refusal-counts-for-ever", "refused-vm-ran-since", VM, "settledNs < newsNs", "true"),
                 of("refusal-outlives-events", "refused-vm-long-ago", VMS, "toNanos(24)", "toNanos(2_400)"),
                 of("starts-without-pause", "refused-vm-failing", VM, "nowNs >= dueNs", "true"),
@@ -92,15 +102,13 @@ final class CloudStackMutants {
                         "start-unchecked",
                         "refused-vm-second-death",
                         PLANNER,
-                        "call.isPresent() && obstacle(sight).isEmpty()",
-                        "call.isPresent()"),
+                        "isDryRun(sight) || obstacle(sight).isPresent()",
+                        "isDryRun(sight)"),
                 of("dry-run-starts", "refused-vm-dry-run", PLANNER, "call.isPresent() && isDryRun(sight)", "false"));
     }
 
     private static List<Mutant> ofRestarts() {
         return List.of(
-                of("router-is-not-first", "router-last", VM, "return isRouterAwaited &&", "return false &&"),
-                of("router-delays-all", "busy-router", VM, "nowNs - freedNs < ROUTER_WAIT_NS", "true"),
                 of("one-vm-after-another", "ninety-vms", RULES, "permitted.contains(kind)", "false"),
                 of("own-stop-is-an-owner", "power-loss", EVENTS, "!isOurs(event) && ", ""),
                 of(
@@ -142,6 +150,31 @@ final class CloudStackMutants {
                 of("stop-on-old-reading", "slow-reading", VM, "nowNs - askedNs < FRESH_NS", "true"),
                 of("stop-behind-a-job", "owner-restarts", VM, " && !vm.hasJob()", ""),
                 of("start-during-declaration", "declaration-beside-stops", VM, "events.hasStop() &&", "false &&"));
+    }
+
+    private static List<Mutant> ofRouters() {
+        return List.of(
+                of("router-is-not-first", "slow-router", VMS, "router.isEmpty() && ", ""),
+                of("router-delays-all", "slow-router", VM, "!Collections.disjoint(", "true | Collections.disjoint("),
+                of("router-awaited-for-ever", "router-never-boots", VM, "nowNs - freedNs < ROUTER_WAIT_NS", "true"),
+                of("failing-router-awaited", "router-fails", VM, "router.failedStarts < ROUTER_TRIES", "true"),
+                of("booting-router-unplaced", "slow-router-full", PACER, "? RETRY_NS : 0", "? RETRY_NS : STUCK_NS"),
+                of("comments-go-first", "slow-server", "CommentQueue.java", "AT_ONCE = 4", "AT_ONCE = 400"),
+                of("failed-stop-repeated", "stop-forbidden", LOOP, "no.isOfJob", "false"),
+                of("old-losses-counted", "counted-anew", VMS, "vm.isAwaited() || vm.incarnation >=", "true || 0 >="));
+    }
+
+    private static List<Mutant> ofPlacement() {
+        return List.of(
+                of("starts-race", "full-host", RACE, "!together.fitsIn(limit.free())", "false"),
+                of("cpu-unchecked", "full-cpu", "CloudSize.java", " && cpuMhz <= free.cpuMhz", ""),
+                of("threshold-raced", "threshold", RACE, "capacity.thresholds().keySet()", "Set.<String>of()"),
+                of("unknown-size-is-none", "full-old-role", RACE, "return null;", "continue;"),
+                of("failed-start-keeps-room", "full-failing-host", RACE, "fitsIn(freeAtMost)", "fitsIn(free)"),
+                of("group-unchecked", "affinity", RACE, "!Collections.disjoint(", "false && Collections.disjoint("),
+                of("starts-unnumbered", "full-rivals", PACER, "if (!needsNumber)", "if (true)"),
+                of("queued-start-unseen", "full-successors", PACER, "StartSeries.isNumbered(stage.job())", "false"),
+                of("far-host-counts", "full-neighbour", "CapacityReader.java", "has && wide", "wide"));
     }
 
     /** The texts are pairs of what is found and what replaces it. */

@@ -12,6 +12,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.sim.cloudstack.TestCloud;
 import io.quorumfence.sim.world.SimOperators;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,8 @@ final class CloudStackAttacks {
                         holdUps(),
                         administrators(),
                         CloudStackVmAttacks.all(),
-                        CloudStackRestartAttacks.all())
+                        CloudStackRestartAttacks.all(),
+                        CloudStackLoadAttacks.all())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -91,20 +93,26 @@ final class CloudStackAttacks {
     private static String powerLoss(CloudStackStage s) {
         s.failOver();
         s.hostReturnsAs("Enabled");
-        s.must(s.calls().equals(ALL_CALLS), "the calls are " + s.calls());
+        mustCall(s, ALL_CALLS);
         s.must(s.sim.history.size() == 2 * (ALL_CALLS.size() - 2), "a call or its result is not recorded");
         s.stage.powerOff(1);
         s.within(30_000, () -> s.host.resourceState.equals("Degraded"), "the second death goes untold");
         return s.hostReturnsAs("Enabled");
     }
 
+    /** The start and the declaration both follow the stop, in either order. */
+    private static void mustCall(CloudStackStage s, List<String> calls) {
+        List<String> swapped = new ArrayList<>(calls);
+        Collections.swap(swapped, calls.indexOf(DECLARE), calls.indexOf(START));
+        s.stage.await(GOAL_MS, () -> s.calls().size() >= calls.size());
+        s.must(s.calls().equals(calls) || s.calls().equals(swapped), "the calls are " + s.calls());
+    }
+
     private static String lateProof(CloudStackStage s) {
         s.stage.powerOff(1);
         s.host.state = "Alert";
         s.vmRunsWithin(DefaultCell.FAST_BUDGET_MS + GOAL_MS);
-        s.must(
-                s.calls().equals(List.of("addAnnotation", "addAnnotation", STOP, DECLARE, START)),
-                "the calls are " + s.calls());
+        mustCall(s, List.of("addAnnotation", "addAnnotation", STOP, DECLARE, START));
         return s.hostReturnsAs("Enabled");
     }
 

@@ -18,6 +18,10 @@ import java.util.stream.Stream;
 /** Every HA VM of a dead host comes back, and no forced stop hits one that has. */
 final class CloudStackRestartAttacks {
     private static final long ALL_MS = 60_000;
+
+    /** A coordinator that cannot list a router may start a VM while it boots. That start sleeps for 120 s. */
+    private static final long UNSEEN_ROUTER_MS = ALL_MS + 120_000;
+
     private static final long STARTABLE_MS = 15_000;
     private static final String FAULT = "the storage controller is moving";
 
@@ -78,7 +82,7 @@ final class CloudStackRestartAttacks {
     }
 
     /** Nothing was stopped after its restart, and the host's return leaves no comment. */
-    private static String ends(CloudStackStage s) {
+    static String ends(CloudStackStage s) {
         s.within(ALL_MS, () -> s.host.resourceState.equals("Degraded"), "the host is not declared");
         return s.hostReturnsAs("Enabled");
     }
@@ -89,7 +93,7 @@ final class CloudStackRestartAttacks {
         return ends(s);
     }
 
-    private static void mustShow(CloudStackStage s, Vm vm, Phase phase, String reason) {
+    static void mustShow(CloudStackStage s, Vm vm, Phase phase, String reason) {
         List<CloudOutlook> shown = s.sim.outlooks.get().stream()
                 .filter(one -> one.vm().toString().equals(vm.id))
                 .toList();
@@ -113,14 +117,17 @@ final class CloudStackRestartAttacks {
         s.addRouter();
         s.loseHost();
         s.within(4_000, () -> s.calls().contains(DECLARE), "the declaration is late");
-        s.allRunWithin(ALL_MS - 4_000, s.vms);
+        s.allRunWithin(UNSEEN_ROUTER_MS, s.vms);
         return ends(s);
     }
 
     private static String unlisted(CloudStackStage s) {
         s.sim.api.broken.add("listRouters");
         s.addRouter();
-        return allComeBack(s);
+        s.loseHost();
+        s.within(30_000, () -> s.calls().contains(DECLARE), "the declaration is late");
+        s.allRunWithin(UNSEEN_ROUTER_MS, s.vms);
+        return ends(s);
     }
 
     private static String systemVms(CloudStackStage s) {
@@ -141,7 +148,7 @@ final class CloudStackRestartAttacks {
         long provenMs = s.sim.nowMs();
         s.allRunWithin(ALL_MS, others);
         s.stage.run(provenMs + 65_000 - s.sim.nowMs());
-        mustShow(s, s.vm, Phase.BLOCKED, "its other work");
+        mustShow(s, s.vm, Phase.RESTARTING, "forced stop is pending");
         s.vmRunsWithin(5_000 + STARTABLE_MS);
         return ends(s);
     }

@@ -119,6 +119,7 @@ final class CloudStackStage {
         must(host.resourceState.equals(resourceState), "h1 ends " + host.resourceState + ", not " + resourceState);
         must(sim.api.annotationCount() == 0, "a mark is left");
         must(sim.cloud.killed.isEmpty(), "a forced stop hits a restarted VM");
+        must(sim.cloud.allocator.violations.isEmpty(), "starts raced: " + sim.cloud.allocator.violations);
         return stage.verdict();
     }
 

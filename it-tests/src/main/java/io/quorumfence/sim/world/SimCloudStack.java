@@ -44,6 +44,12 @@ public final class SimCloudStack implements TestCloud.World {
     public boolean connectsAgents = true;
     /** How long an answer takes. It shows the state at the time of the request. */
     public long answerMs = 20;
+    /** Above 0, the server takes one request at a time and needs this long for each. */
+    public long serviceMs;
+    /** The commands of all coordinators' requests. */
+    public final List<String> requests = new ArrayList<>();
+    /** Those that expired while they waited for the server. */
+    public final List<String> expired = new ArrayList<>();
     /** Told of each command of a coordinator just before the server takes it. */
     public Consumer<String> beforeCommand = command -> {};
 
@@ -59,6 +65,8 @@ public final class SimCloudStack implements TestCloud.World {
 
     private final SimCell cell;
     private final List<Refusal> refusals = new ArrayList<>();
+
+    private long busyUntilMs;
 
     public SimCloudStack(SimCell cell) {
         this.cell = cell;
@@ -160,6 +168,20 @@ public final class SimCloudStack implements TestCloud.World {
 
         @Override
         public Future<JsonObject> send(String command, Map<String, String> parameters) {
+            requests.add(command);
+            if (serviceMs == 0) {
+                return serve(command, parameters);
+            }
+            busyUntilMs = Math.max(busyUntilMs, nowMs()) + serviceMs;
+            long waitMs = busyUntilMs - nowMs();
+            if (waitMs > 1_000 * ManagementLink.validSeconds(parameters)) {
+                expired.add(command);
+                return pause(waitMs).map(JsonObject.of("response", JsonObject.of("errorcode", 401)));
+            }
+            return pause(waitMs).compose(now -> serve(command, parameters));
+        }
+
+        private Future<JsonObject> serve(String command, Map<String, String> parameters) {
             beforeCommand.accept(command);
             if (command.equals("listVirtualMachines") && parameters.containsKey("id")) {
                 beforeVmReading.run();

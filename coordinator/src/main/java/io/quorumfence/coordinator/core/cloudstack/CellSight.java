@@ -44,6 +44,13 @@ final class CellSight {
                 .orElse(0L);
     }
 
+    /** Grows when a host is proven gone, and stays the same when that host rejoins. */
+    long endedIncarnations() {
+        return hosts().stream()
+                .mapToLong(host -> incarnation(host) - (hasProof(host) ? 0 : 1))
+                .sum();
+    }
+
     boolean hasProof(HostId host) {
         return view.record().flatMap(record -> record.provenOnNewestLife(host)).isPresent();
     }

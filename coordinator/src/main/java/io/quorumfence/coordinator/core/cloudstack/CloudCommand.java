@@ -1,7 +1,14 @@
 package io.quorumfence.coordinator.core.cloudstack;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** What the planner wants done. Every command but a note is answered exactly once. */
@@ -12,6 +19,26 @@ public sealed interface CloudCommand {
     record ReadHosts() implements CloudCommand {}
 
     record ReadVm(VmId vm) implements CloudCommand {}
+
+    /**
+     * Asks for a {@link CloudSnapshot}.
+     *
+     * @param clusters those of the cell's hosts
+     * @param overtaken not null if other coordinators may have used numbers of this series from {@code nextStart} on
+     */
+    record ReadSnapshot(
+            Map<VmId, VmKind> vms,
+            Set<String> clusters,
+            @Nullable StartSeries overtaken,
+            long nextStart) implements CloudCommand {
+        public ReadSnapshot {
+            vms = Collections.unmodifiableMap(new TreeMap<>(vms));
+            clusters = Set.copyOf(clusters);
+        }
+    }
+
+    /** A start that takes effect only if CloudStack has no job with this id yet. */
+    record NumberedStart(Call call, String job) implements CloudCommand {}
 
     /**
      * A call that changes something in CloudStack.
@@ -25,6 +52,15 @@ public sealed interface CloudCommand {
         /** Whether it writes or removes the comment that names a VM. */
         public boolean isVmMark() {
             return vm != null && (api == Api.MARK || api == Api.UNMARK);
+        }
+
+        /**
+         * CloudStack's database refuses a second job with the same id. So of all coordinators' stops for one loss of a
+         * VM only the first runs, and none after the restart. Every release must derive the same id.
+         */
+        public String stopJob() {
+            String loss = "quorumfence stop " + id + " " + host + " " + incarnation;
+            return UUID.nameUUIDFromBytes(loss.getBytes(UTF_8)).toString();
         }
     }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the cell with CloudStack and decides on the next call. Pure, and for one thread. A call is decided only at
- * the moment when a reading of CloudStack arrives, against the agents' newest statuses. What a successor must know is
+ * the moment when an answer of CloudStack arrives, against the agents' newest statuses. What a successor must know is
  * kept in CloudStack, so any number of coordinators may run and die.
  */
 public final class CloudStackPlanner {
@@ -87,9 +87,48 @@ public final class CloudStackPlanner {
             commands.add(new CloudCommand.ReadHosts());
         }
         if (mapping != null && (isDryRun(sight) || obstacle(sight).isEmpty())) {
-            commands.addAll(vms.dueReadings(stoppable(sight), nowNs));
+            commands.addAll(vms.dueReadings(stoppable(sight), mapping.clusters(), series(sight), nowNs));
         }
         return commands;
+    }
+
+    private StartSeries series(CellSight sight) {
+        return StartSeries.of(cell, sight.endedIncarnations());
+    }
+
+    private List<CloudCommand> dueStarts(CellSight sight, long nowNs) {
+        return isDryRun(sight) || obstacle(sight).isPresent()
+                ? List.of()
+                : vms.dueStarts(series(sight), sight::isListed, nowNs);
+    }
+
+    /** Empty until CloudStack has listed the VM. */
+    public Optional<VmKind> kind(VmId vm) {
+        return vms.find(vm).filter(FollowedVm::isKnown).map(FollowedVm::kind);
+    }
+
+    public List<CloudCommand> snapshotRead(CloudSnapshot snapshot, GateState gate, long nowNs) {
+        vms.snapshotRead(snapshot, nowNs);
+        return dueStarts(new CellSight(cell, gate, nowNs), nowNs);
+    }
+
+    public void snapshotUnread(String why, long nowNs) {
+        vms.snapshotUnread(why, nowNs);
+    }
+
+    /**
+     * CloudStack has answered the request for a start.
+     *
+     * @param isTaken another start had its number, which ends the call; otherwise its job is now queued
+     */
+    public List<CloudCommand> startAnswered(VmId vm, boolean isTaken, GateState gate, long nowNs) {
+        vms.startAnswered(vm, isTaken, nowNs);
+        return dueStarts(new CellSight(cell, gate, nowNs), nowNs);
+    }
+
+    /** The job of a forced stop has run and failed. The call still ends as any other. */
+    public void stopJobFailed(VmId vm) {
+        vms.find(vm).ifPresent(FollowedVm::stopJobFailed);
     }
 
     /** The agents to ask about their hook after each reading of CloudStack, before the reading is handed over. */
@@ -181,11 +220,11 @@ public final class CloudStackPlanner {
             vms.dryRun(vm, nowNs);
             return List.of(Note.dryRun(call.get(), ": " + call.get().why()));
         }
-        if (call.isPresent() && obstacle(sight).isEmpty()) {
+        if (call.isPresent() && call.get().api().isStop() && obstacle(sight).isEmpty()) {
             vms.called(vm);
             return List.of(call.get());
         }
-        return List.of();
+        return dueStarts(sight, nowNs);
     }
 
     public List<CloudCommand> vmUnread(VmId vm, String why, long nowNs) {
@@ -201,7 +240,7 @@ public final class CloudStackPlanner {
     public void callEnded(Call call, String error, long nowNs) {
         if (call.vm() != null) {
             vms.callEnded(call.vm(), call, error, nowNs);
-            if (call.api() == Api.MARK || call.api().isStop()) {
+            if ((call.api() == Api.MARK || call.api().isStop()) && !vms.isAmongMany(call.vm(), call)) {
                 readDueNs = Math.min(readDueNs, nowNs + SOON_NS);
             }
             return;

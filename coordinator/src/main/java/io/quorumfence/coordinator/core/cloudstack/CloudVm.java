@@ -1,8 +1,10 @@
 package io.quorumfence.coordinator.core.cloudstack;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A VM as CloudStack lists it.
@@ -19,9 +21,43 @@ public record CloudVm(
         VmKind kind,
         String host,
         boolean hasJob,
-        CloudRules.Way way) {
+        CloudRules.Way way,
+        Details details) {
+    /** Routers come first. Large VMs come before small ones, which would leave no host with room for them. */
+    static final Comparator<CloudVm> START_ORDER = Comparator.comparing(CloudVm::kind)
+            .thenComparingLong(vm -> {
+                CloudSize size = vm.details().size();
+                return size == null ? 0 : -size.memoryBytes();
+            });
+
     public CloudVm {
         events = List.copyOf(events);
+    }
+
+    public CloudVm(
+            String state,
+            boolean isHa,
+            List<CloudEvent> events,
+            String name,
+            VmKind kind,
+            String host,
+            boolean hasJob,
+            CloudRules.Way way) {
+        this(state, isHa, events, name, kind, host, hasJob, way, new Details("", null, Set.of(), Set.of()));
+    }
+
+    /**
+     * What decides when the VM may start. All names are CloudStack's ids.
+     *
+     * @param job the pending job; empty if there is none
+     * @param size null if it cannot be read
+     * @param groups its affinity groups
+     */
+    public record Details(String job, @Nullable CloudSize size, Set<String> networks, Set<String> groups) {
+        public Details {
+            networks = Set.copyOf(networks);
+            groups = Set.copyOf(groups);
+        }
     }
 
     public CloudVm(String state, boolean isHa, List<CloudEvent> events) {
@@ -29,8 +65,12 @@ public record CloudVm(
     }
 
     public CloudVm withMore(List<CloudEvent> more) {
-        return new CloudVm(
-                state, isHa, Stream.concat(events.stream(), more.stream()).toList(), name, kind, host, hasJob, way);
+        List<CloudEvent> all = Stream.concat(events.stream(), more.stream()).toList();
+        return new CloudVm(state, isHa, all, name, kind, host, hasJob, way, details);
+    }
+
+    CloudVm inState(String next) {
+        return new CloudVm(next, isHa, List.of(), name, kind, host, hasJob, way, details);
     }
 
     public boolean isStoppedHa() {
@@ -39,6 +79,10 @@ public record CloudVm(
 
     public boolean isRunning() {
         return state.equals("Running");
+    }
+
+    boolean isStarting() {
+        return state.equals("Starting");
     }
 
     boolean isStopped() {

@@ -13,8 +13,11 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
+import java.util.Collections;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Decides the forced stop and the starts of one VM, from the loss of its host or a refusal until it runs. */
@@ -26,8 +29,12 @@ final class FollowedVm {
     private static final long STOP_IN_FLIGHT_NS = FRESH_NS + SECONDS.toNanos(CloudCommand.STOP_VALID_SECONDS);
     /** CloudStack's HA gets this long to start a VM that it has stopped itself. */
     private static final long HA_GRACE_NS = SECONDS.toNanos(3);
-    /** A router may serve another network, so it delays a VM only for this long. */
-    private static final long ROUTER_WAIT_NS = SECONDS.toNanos(10);
+    /** After this a VM starts without its router, so that CloudStack reports what is wrong. */
+    private static final long ROUTER_WAIT_NS = MINUTES.toNanos(5);
+    /** After this many failed starts, nobody waits for a router. Its network may have a second one. */
+    private static final int ROUTER_TRIES = 2;
+
+    private static final long ROUTER_PAUSE_NS = SECONDS.toNanos(2);
     /** Each failed start adds events to CloudStack's database, so the pauses are short only for this long. */
     private static final long EAGER_NS = HOURS.toNanos(1);
 
@@ -36,6 +43,9 @@ final class FollowedVm {
     private static final long BLOCKED_NS = SECONDS.toNanos(30);
     private static final long OVERDUE_NS = MINUTES.toNanos(3);
     private static final long NEVER = Long.MIN_VALUE / 2;
+    /** The parts of CloudStack's errors that differ between VMs with the same cause. */
+    private static final Pattern IDS = Pattern.compile(
+            " ?(\\{\"[^}]*}?|\\[?\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}]?)|(?<=for vm) \\d+");
 
     final VmId id;
     final HostId host;
@@ -56,6 +66,15 @@ final class FollowedVm {
 
     private boolean isRefused;
     private boolean isUnreadable;
+    /** Our stop has succeeded, and no reading has shown that yet. */
+    private boolean isStopDone;
+
+    private boolean isStartOrdered;
+    /** The start that the last reading asked for, until it is ordered. */
+    private @Nullable Call start;
+    /** Why it is not started yet, although nothing is wrong. */
+    private String heldBy = "";
+
     private int stopTries;
     private int failedStarts;
     private int pauses;
@@ -64,6 +83,12 @@ final class FollowedVm {
     private long newsNs;
     private long knownNs;
     private long freedNs;
+    /** When the reading that gave {@code last} was requested. */
+    private long lastAskedNs = NEVER;
+    /** When the snapshot that showed it off its host was requested. */
+    private long leftAskedNs = NEVER;
+
+    private long startReadNs = NEVER;
     private long dueNs = NEVER;
     private long settledNs = NEVER;
     private long stopSentNs = NEVER;
@@ -74,9 +99,8 @@ final class FollowedVm {
      *
      * @param mayStop its host is proven gone and disconnected, and no declaration runs
      * @param isListed an agent lists the VM
-     * @param isRouterAwaited a followed router or system VM does not run yet
      */
-    record Situation(boolean mayStop, boolean isListed, boolean isRouterAwaited) {}
+    record Situation(boolean mayStop, boolean isListed) {}
 
     FollowedVm(VmId id, HostId host, long incarnation, long nowNs) {
         this.id = id;
@@ -104,8 +128,11 @@ final class FollowedVm {
     }
 
     /** The host is null if CloudStack has none of that name. */
-    void hostRead(@Nullable CloudHost cloud, boolean isGone, long nowNs) {
+    void hostRead(@Nullable CloudHost cloud, boolean isGone, long askedNs, long nowNs) {
         lostHost = cloud;
+        if (askedNs <= leftAskedNs) {
+            return;
+        }
         CloudVm listed = cloud == null ? null : cloud.guests().vms().get(id);
         if (isGone && listed != null && listed.isActive()) {
             last = listed;
@@ -114,14 +141,39 @@ final class FollowedVm {
             isClear = false;
             knownNs = nowNs;
         } else if (cloud != null || !isGone) {
-            if (isCounted) {
-                isCounted = false;
-                freedNs = nowNs;
-                dueNs = nowNs;
-                pauses = 0;
-            }
+            free(nowNs);
             isClear |=
                     cloud != null && !cloud.hasJob() && cloud.guests().unread().isEmpty();
+        }
+    }
+
+    private void free(long nowNs) {
+        if (isCounted) {
+            isCounted = false;
+            isStopDone = false;
+            freedNs = nowNs;
+            dueNs = nowNs;
+            pauses = 0;
+        }
+    }
+
+    /** A snapshot shows the VM off its host sooner than a reading of all hosts and their comments does. */
+    void snapshotRead(CloudSnapshot snapshot, long askedNs, long nowNs) {
+        CloudVm listed = snapshot.vms().get(id);
+        if (listed == null || askedNs < lastAskedNs) {
+            return;
+        }
+        last = listed;
+        lastAskedNs = askedNs;
+        isStopDone = false;
+        String lostId = lostHost == null ? "" : lostHost.id();
+        boolean isHostIdle = snapshot.capacity().hosts().stream()
+                .anyMatch(
+                        load -> load.host().id().equals(lostId) && !load.host().hasJob());
+        if (isCounted && isHostIdle && !(listed.isActive() && listed.host().equals(lostId))) {
+            free(nowNs);
+            isClear = true;
+            leftAskedNs = askedNs;
         }
     }
 
@@ -199,12 +251,70 @@ final class FollowedVm {
         return vm.isRunning() && !vm.hasJob();
     }
 
-    boolean isDue(boolean mayStop, boolean isRouterAwaited, long nowNs) {
-        return isOpen() && nowNs >= dueNs && (isCounted ? mayStop && isStoppable() : !yields(isRouterAwaited, nowNs));
+    boolean isDue(boolean mayStop, long nowNs) {
+        return isOpen() && nowNs >= dueNs && (!isCounted || (mayStop && isStoppable()));
     }
 
-    private boolean yields(boolean isRouterAwaited, long nowNs) {
-        return isRouterAwaited && kind() == VmKind.USER && nowNs - freedNs < ROUTER_WAIT_NS;
+    boolean isKnown() {
+        return last != null;
+    }
+
+    /** Only for a VM that {@link #isKnown}. */
+    CloudVm known() {
+        return Objects.requireNonNull(last);
+    }
+
+    /** It may be a router, or be starting, so other starts wait for its first reading. */
+    boolean isUnread() {
+        return isAwaited() && !isCounted && last == null && !isUnreadable;
+    }
+
+    boolean isStopDone() {
+        return isCounted() && isStopDone;
+    }
+
+    boolean hasFailedToStart() {
+        return failedStarts > 0;
+    }
+
+    /** As far as is known, it needs a start. A VM that has just left its host may still be listed there. */
+    boolean seemsStopped() {
+        if (!isAwaited() || isCounted || isStartOrdered || last == null || !last.isHa()) {
+            return false;
+        }
+        return last.isStopped() ? !last.hasJob() : lastAskedNs < freedNs && isOnLostHost(last);
+    }
+
+    private boolean isOnLostHost(CloudVm cloud) {
+        return lostHost != null && cloud.host().equals(lostHost.id());
+    }
+
+    /** A start that finds its router Starting sleeps in CloudStack for vm.op.wait.interval, 120 s by default. */
+    boolean waitsFor(FollowedVm router, long nowNs) {
+        return kind() == VmKind.USER
+                && (isCounted || nowNs - freedNs < ROUTER_WAIT_NS)
+                && router.failedStarts < ROUTER_TRIES
+                && !Collections.disjoint(
+                        known().details().networks(), router.known().details().networks());
+    }
+
+    /** Its first start is still to be ordered, and it is not known to be stuck. */
+    boolean isUrgent(long nowNs) {
+        return (isCounted || seemsStopped()) && failedStarts == 0 && nowNs - openedNs < 2 * BLOCKED_NS;
+    }
+
+    void hold(String why) {
+        heldBy = why;
+    }
+
+    /** The start that a fresh reading asked for. An owner may have stopped the VM since an older one. */
+    Optional<Call> freshStart(long nowNs) {
+        return Optional.ofNullable(start).filter(call -> nowNs - startReadNs < FRESH_NS);
+    }
+
+    void startOrdered() {
+        start = null;
+        isStartOrdered = true;
     }
 
     /** Whether the decision depends on the events of its starts, which can be very many. */
@@ -217,9 +327,11 @@ final class FollowedVm {
         return !isWanted || (cloud.way() == Way.HA_FIRST && !isRefused);
     }
 
-    /** The call that a reading asks for. The VM is null if CloudStack does not know it. */
+    /** The call that a reading asks for. A start then waits for its turn. The VM is null if CloudStack has none. */
     Optional<Call> read(@Nullable CloudVm cloud, Situation now, long askedNs, long nowNs) {
         last = cloud;
+        lastAskedNs = askedNs;
+        start = null;
         knownNs = nowNs;
         isUnreadable = false;
         waitsFor = "";
@@ -232,17 +344,23 @@ final class FollowedVm {
             settle(Phase.LEFT_ALONE, askedNs);
         } else if (!cloud.isStopped() || new VmEvents(cloud.events(), mark).isStoppedByOwner()) {
             settle(Phase.STOPPED, askedNs);
-        } else if (isLeftStopped(cloud, nowNs) && !now.isListed() && !yields(now.isRouterAwaited(), nowNs)) {
+        } else if (isLeftStopped(cloud, nowNs) && !now.isListed()) {
             String why = incarnation == 0
                     ? "CloudStack left the VM Stopped after the hook refused it"
                     : "the VM was lost with its host, and is Stopped";
-            return Optional.of(call(cloud.kind().start(), why));
+            start = call(cloud.kind().start(), why);
+            startReadNs = nowNs;
+            dueNs = nowNs;
+            pauses--;
         }
-        return Optional.empty();
+        return Optional.ofNullable(start);
     }
 
     private Optional<Call> whileActive(CloudVm cloud, Situation now, long askedNs, long nowNs) {
-        boolean isOnLostHost = lostHost != null && cloud.host().equals(lostHost.id());
+        boolean isOnLostHost = isOnLostHost(cloud);
+        if (cloud.kind() == VmKind.ROUTER && cloud.isStarting()) {
+            dueNs = Math.min(dueNs, nowNs + ROUTER_PAUSE_NS);
+        }
         if (isOnLostHost && isCounted) {
             if (now.mayStop() && isStoppable()) {
                 stopTries++;
@@ -304,17 +422,39 @@ final class FollowedVm {
         return isFirst;
     }
 
-    /** The error is empty after a success. */
-    void callEnded(Call call, String error, long nowNs) {
+    /** The stop's job id is used up, so no coordinator's stop can run any more. */
+    void stopJobFailed() {
+        leaveToDeclaration();
+        stopSentNs = NEVER;
+    }
+
+    /** Another coordinator's start had the same number, so ours did nothing. */
+    void startOvertaken(long nowNs) {
+        isStartOrdered = false;
+        dueNs = nowNs + SECONDS.toNanos(1);
+    }
+
+    /**
+     * @param error empty after a success
+     * @param shortage a sentence on the capacity that the VM lacks, or empty
+     */
+    void callEnded(Call call, String error, String shortage, long nowNs) {
         if (call.api().isStop()) {
-            // After a success, the next list of the host's VMs makes it due.
+            // After a success, the next snapshot or list of the host's VMs makes it due.
+            isStopDone = error.isEmpty();
             dueNs = isCounted ? nowNs + (error.isEmpty() ? SHORT_PAUSE_NS : SECONDS.toNanos(2)) : nowNs;
-        } else if (error.isEmpty()) {
+            return;
+        }
+        isStartOrdered = false;
+        if (error.isEmpty()) {
+            last = last == null ? null : last.inState("Running");
+            lastAskedNs = nowNs;
             dueNs = nowNs;
         } else {
-            failure = error;
+            failure = Phrases.joined(Phrases.ended(IDS.matcher(error).replaceAll("")), shortage);
             failedStarts++;
             pause(nowNs);
+            pauses++;
         }
     }
 
@@ -362,10 +502,10 @@ final class FollowedVm {
                     failedStarts > 1 ? Phase.BLOCKED : phase,
                     null,
                     RecoveryRefusal.CLOUD_START_FAILED,
-                    Phrases.ended("CloudStack failed to start it: " + failure));
+                    "CloudStack failed to start it: " + failure);
         }
         boolean isBlocked = nowNs - openedNs > (problem.isEmpty() ? OVERDUE_NS : BLOCKED_NS);
-        String reason = problem.isEmpty() ? progress(isBlocked) : problem;
+        String reason = problem.isEmpty() ? progress(isBlocked, nowNs) : problem;
         return new CloudOutlook(
                 id,
                 name,
@@ -380,13 +520,29 @@ final class FollowedVm {
         boolean isBusy = isCounted
                 && last != null
                 && last.hasJob()
+                && !isOurStopPending()
                 && nowNs - Math.max(openedNs, stopSentNs) > STOP_IN_FLIGHT_NS;
         return isBusy
                 ? "CloudStack frees it from " + host + " only after its other work, such as a snapshot, has ended."
                 : waitsFor;
     }
 
-    private String progress(boolean isOverdue) {
+    private boolean isOurStopPending() {
+        return last != null && last.details().job().equals(call(Api.STOP, "").stopJob());
+    }
+
+    private String progress(boolean isOverdue, long nowNs) {
+        boolean isSlow = nowNs - openedNs > STOP_IN_FLIGHT_NS;
+        if (isCounted && isSlow && isOurStopPending()) {
+            return "The coordinator's forced stop is pending in CloudStack, which may be overloaded or have other work"
+                    + " on the VM.";
+        }
+        if (isStartOrdered) {
+            return isSlow ? "The coordinator's start is pending in CloudStack." : "";
+        }
+        if (seemsStopped() && !heldBy.isEmpty()) {
+            return heldBy;
+        }
         if (isCounted && lostHost != null && lostHost.isDegraded() && lostHost.hasJob()) {
             return "CloudStack still counts "
                     + Phrases.count(lostHost.guests().vms().size(), "VM") + " on " + host

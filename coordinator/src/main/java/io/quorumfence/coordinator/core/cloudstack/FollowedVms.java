@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,12 @@ final class FollowedVms {
     /** How long a declaration waits for a list that fails, or for a VM that is starting or stopping. */
     private static final long UNSURE_NS = SECONDS.toNanos(20);
 
-    private static final int READINGS_MAX = 8;
+    /** For users' VMs. Routers and system VMs have as many of their own, so that they never wait behind those. */
+    private static final int READINGS_MAX = 16;
+    /** For users' VMs while a router's start is still to be ordered. That keeps the server's queues short. */
+    private static final int READINGS_BEHIND_ROUTERS = 4;
+
+    private static final int READ_AHEAD = 10;
     /** By default a management server runs 125 API jobs at once. */
     private static final int UNDER_WAY_MAX = 100;
 
@@ -45,6 +51,7 @@ final class FollowedVms {
     private final Map<VmId, Long> askedNs = new HashMap<>();
     private final Set<VmId> calling = new HashSet<>();
     private final Set<Call> marking = new HashSet<>();
+    private final StartPacer pacer = new StartPacer();
     private final Attempts markAttempts = new Attempts(MINUTES.toNanos(5));
 
     /** The calls about marks whose effect the current reading of the hosts may miss. */
@@ -102,7 +109,7 @@ final class FollowedVms {
         }
         for (FollowedVm vm : vms.values()) {
             if (vm.isOpen() && vm.incarnation > 0) {
-                vm.hostRead(mapping.of(vm.host).orElse(null), gone.contains(vm.host), nowNs);
+                vm.hostRead(mapping.of(vm.host).orElse(null), gone.contains(vm.host), hostsAskedNs, nowNs);
             }
         }
         gone.removeIf(host -> mapping.of(host)
@@ -136,7 +143,7 @@ final class FollowedVms {
         });
     }
 
-    /** The marks to write and to remove now. */
+    /** The marks to write and to remove now, those of routers first. */
     List<Call> dueMarks(HostId host, CloudHost cloud, long nowNs) {
         List<Call> calls = new ArrayList<>();
         for (FollowedVm vm : of(host).filter(FollowedVm::lacksMark)
@@ -162,7 +169,9 @@ final class FollowedVms {
     /** The declaration also waits for the first attempt at each mark, because it takes the VMs off the host's list. */
     boolean holdsDeclaration(HostId host, long nowNs) {
         return nowNs - unsureSinceNs.getOrDefault(host, nowNs - UNSURE_NS) < UNSURE_NS
-                || marking.stream().anyMatch(call -> call.host().equals(host) && markAttempts.count(call) == 0)
+                || marking.stream()
+                        .filter(call -> call.api() == Api.MARK)
+                        .anyMatch(call -> call.host().equals(host) && markAttempts.count(call) == 0)
                 || of(host).anyMatch(vm -> vm.holdsDeclaration(nowNs));
     }
 
@@ -175,33 +184,145 @@ final class FollowedVms {
         return vms.values().stream().anyMatch(FollowedVm::isCounted);
     }
 
-    /** @param stoppable the hosts whose VMs may be stopped by force */
-    List<CloudCommand> dueReadings(Set<HostId> stoppable, long nowNs) {
+    /**
+     * @param stoppable the hosts whose VMs may be stopped by force
+     * @param clusters those of the cell's hosts
+     */
+    List<CloudCommand> dueReadings(Set<HostId> stoppable, Set<String> clusters, StartSeries series, long nowNs) {
         vms.values().removeIf(vm -> nowNs - vm.knownNs() > KNOWN_NS);
-        boolean isRouterAwaited = awaitedRouters().findAny().isPresent();
-        List<VmId> due = vms.values().stream()
+        pacer.use(series);
+        StartPacer.Admission turn = admit(nowNs);
+        List<FollowedVm> due = Stream.concat(
+                        toReadBeforeStart(turn.admitted(), nowNs),
+                        vms.values().stream()
+                                .filter(vm -> !vm.seemsStopped() && vm.isDue(stoppable.contains(vm.host), nowNs))
+                                .sorted(Comparator.comparingLong(FollowedVm::dueNs)))
                 .filter(vm -> !askedNs.containsKey(vm.id) && !calling.contains(vm.id))
-                .filter(vm -> vm.isDue(stoppable.contains(vm.host), isRouterAwaited, nowNs))
-                .sorted(Comparator.comparing(FollowedVm::kind).thenComparingLong(FollowedVm::dueNs))
-                .limit(Math.max(0, Math.min(READINGS_MAX, UNDER_WAY_MAX - calling.size()) - askedNs.size()))
-                .map(vm -> vm.id)
                 .toList();
-        due.forEach(id -> askedNs.put(id, nowNs));
-        return due.stream().<CloudCommand>map(CloudCommand.ReadVm::new).toList();
+        List<CloudCommand> readings = new ArrayList<>(ask(due, false, nowNs));
+        List<FollowedVm> routers = awaitedRouters();
+        boolean isUrgent = !turn.held().isEmpty()
+                || vms.values().stream()
+                        .anyMatch(vm ->
+                                vm.isStopDone() && router(vm, routers, nowNs).isEmpty());
+        if (isUrgent || !turn.admitted().isEmpty()) {
+            pacer.dueReading(down(), clusters, isUrgent, nowNs).ifPresent(readings::add);
+        }
+        readings.addAll(ask(due, true, nowNs));
+        return readings;
     }
 
-    private Stream<FollowedVm> awaitedRouters() {
-        return vms.values().stream().filter(vm -> vm.isAwaited() && vm.kind() != VmKind.USER);
+    /** Numbered starts go one after another. A VM that is read long before its turn would have to be read again. */
+    private Stream<FollowedVm> toReadBeforeStart(List<FollowedVm> admitted, long nowNs) {
+        Predicate<FollowedVm> isRead =
+                vm -> askedNs.containsKey(vm.id) || vm.freshStart(nowNs).isPresent();
+        long ahead = admitted.stream().filter(isRead).count();
+        return admitted.stream().filter(isRead.negate()).limit(ahead > READ_AHEAD / 2 ? 0 : READ_AHEAD - ahead);
+    }
+
+    /** Users' VMs are read in batches, which take one request each. */
+    private List<CloudCommand> ask(List<FollowedVm> due, boolean ofUsers, long nowNs) {
+        long open =
+                askedNs.keySet().stream().filter(id -> isUsers(id) == ofUsers).count();
+        boolean isBehind = ofUsers && awaitedRouters().stream().anyMatch(router -> router.isUrgent(nowNs));
+        int most = isBehind ? READINGS_BEHIND_ROUTERS : READINGS_MAX;
+        long room = (ofUsers ? Math.min(most, UNDER_WAY_MAX - calling.size()) : most) - open;
+        List<VmId> asked = due.stream()
+                .map(vm -> vm.id)
+                .filter(id -> isUsers(id) == ofUsers)
+                .limit(ofUsers && open > most / 2 ? 0 : Math.max(0, room))
+                .toList();
+        asked.forEach(id -> askedNs.put(id, nowNs));
+        return asked.stream().<CloudCommand>map(CloudCommand.ReadVm::new).toList();
+    }
+
+    private boolean isUsers(VmId id) {
+        return find(id).filter(vm -> vm.kind() == VmKind.USER).isPresent();
+    }
+
+    /** Those that a coordinator or CloudStack may be starting, now or soon. */
+    private List<FollowedVm> down() {
+        return vms.values().stream()
+                .filter(vm -> vm.isAwaited() && vm.isKnown())
+                .toList();
+    }
+
+    private List<FollowedVm> awaitedRouters() {
+        return down().stream().filter(vm -> vm.kind() == VmKind.ROUTER).toList();
+    }
+
+    private static Optional<FollowedVm> router(FollowedVm vm, List<FollowedVm> awaited, long nowNs) {
+        return awaited.stream().filter(router -> vm.waitsFor(router, nowNs)).findFirst();
+    }
+
+    /** Decides which of the stopped VMs may start, and tells the others why not. */
+    private StartPacer.Admission admit(long nowNs) {
+        List<FollowedVm> routers = awaitedRouters();
+        List<FollowedVm> waiting = new ArrayList<>();
+        boolean isAnyUnread = vms.values().stream().anyMatch(FollowedVm::isUnread);
+        for (FollowedVm vm : vms.values()) {
+            if (vm.seemsStopped()) {
+                Optional<FollowedVm> router = router(vm, routers, nowNs);
+                vm.hold(router.map(
+                                one -> "It waits for its router " + one.known().name() + ".")
+                        .orElse(""));
+                if (router.isEmpty() && !isAnyUnread && vm.isDue(false, nowNs)) {
+                    waiting.add(vm);
+                }
+            }
+        }
+        if (waiting.isEmpty()) {
+            return new StartPacer.Admission(List.of(), Map.of());
+        }
+        // VMs that keep failing take turns behind all others.
+        waiting.sort(Comparator.<FollowedVm>comparingLong(vm -> vm.hasFailedToStart() ? vm.dueNs() : Long.MIN_VALUE)
+                .thenComparing(FollowedVm::known, CloudVm.START_ORDER));
+        StartPacer.Admission turn = pacer.admit(waiting, down(), nowNs);
+        waiting.forEach(vm -> vm.hold(turn.held().getOrDefault(vm.id, "")));
+        return turn;
+    }
+
+    /** The starts whose turn it is, and whose VMs have just been read. */
+    List<CloudCommand> dueStarts(StartSeries series, Predicate<VmId> isListed, long nowNs) {
+        if (vms.values().stream().allMatch(vm -> vm.freshStart(nowNs).isEmpty())) {
+            return List.of();
+        }
+        pacer.use(series);
+        List<CloudCommand> starts = new ArrayList<>();
+        for (FollowedVm vm : admit(nowNs).admitted()) {
+            vm.freshStart(nowNs)
+                    .filter(start -> !isListed.test(vm.id) && !calling.contains(vm.id))
+                    .flatMap(start -> pacer.order(vm, start))
+                    .ifPresent(command -> {
+                        vm.startOrdered();
+                        called(vm.id);
+                        starts.add(command);
+                    });
+        }
+        return starts;
+    }
+
+    void snapshotRead(CloudSnapshot snapshot, long nowNs) {
+        down().forEach(vm -> vm.snapshotRead(snapshot, pacer.askedNs(), nowNs));
+        pacer.read(snapshot, nowNs);
+    }
+
+    void snapshotUnread(String why, long nowNs) {
+        pacer.unread(why, nowNs);
+    }
+
+    void startAnswered(VmId id, boolean isTaken, long nowNs) {
+        pacer.answered(id, isTaken, nowNs);
+        if (isTaken) {
+            calling.remove(id);
+            find(id).ifPresent(vm -> vm.startOvertaken(nowNs));
+        }
     }
 
     Optional<Call> read(VmId id, @Nullable CloudVm cloud, Set<HostId> stoppable, boolean isListed, long nowNs) {
         long sinceNs = Objects.requireNonNullElse(askedNs.remove(id), nowNs);
-        boolean isRouterAwaited = awaitedRouters().anyMatch(other -> !other.id.equals(id));
-        return find(id).flatMap(vm -> vm.read(
-                cloud,
-                new FollowedVm.Situation(stoppable.contains(vm.host), isListed, isRouterAwaited),
-                sinceNs,
-                nowNs));
+        return find(id).flatMap(vm ->
+                vm.read(cloud, new FollowedVm.Situation(stoppable.contains(vm.host), isListed), sinceNs, nowNs));
     }
 
     /** A note for the first of several failures in a row. */
@@ -228,16 +349,26 @@ final class FollowedVms {
             markAttempts.ended(call, nowNs);
         } else {
             calling.remove(id);
-            find(id).ifPresent(vm -> vm.callEnded(call, error, nowNs));
+            pacer.ended(id, nowNs);
+            find(id).ifPresent(vm -> vm.callEnded(call, error, vm.isKnown() ? pacer.shortage(vm.known()) : "", nowNs));
         }
+    }
+
+    /** Whether more comments or stops of users' VMs are about to end, so that a reading of the hosts can wait. */
+    boolean isAmongMany(VmId id, Call call) {
+        return isUsers(id) && (call.isVmMark() ? marking.size() : calling.size()) > READINGS_MAX / 2;
     }
 
     Optional<FollowedVm> find(VmId id) {
         return Optional.ofNullable(vms.get(id));
     }
 
+    /** Of a host's earlier losses, only the VMs that are still down. */
     List<FollowedVm> shown() {
-        return vms.values().stream().filter(FollowedVm::isShown).toList();
+        return vms.values().stream()
+                .filter(FollowedVm::isShown)
+                .filter(vm -> vm.isAwaited() || vm.incarnation >= lost.getOrDefault(vm.host, 0L))
+                .toList();
     }
 
     private Stream<FollowedVm> of(HostId host) {

@@ -59,9 +59,14 @@ public final class HostMapping {
         };
     }
 
+    /** The ids of the clusters that hold the cell's hosts. */
+    public Set<String> clusters() {
+        return pairs.values().stream().map(CloudHost::cluster).collect(Collectors.toSet());
+    }
+
     /** Unpaired hosts in the cell's clusters on which CloudStack may start VMs. No hook of this cell guards them. */
     public List<CloudHost> outsiders() {
-        Set<String> clusters = pairs.values().stream().map(CloudHost::cluster).collect(Collectors.toSet());
+        Set<String> clusters = clusters();
         return listed.stream()
                 .filter(cloud -> clusters.contains(cloud.cluster()) && cloud.isUp() && cloud.isEnabled())
                 .filter(cloud -> !pairs.containsValue(cloud))
