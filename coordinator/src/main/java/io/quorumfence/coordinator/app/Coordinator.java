@@ -6,6 +6,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorumfence.coordinator.agents.HttpAgentCalls;
 import io.quorumfence.coordinator.api.AccessControl;
 import io.quorumfence.coordinator.api.ApiDocument;
+import io.quorumfence.coordinator.api.CloudPlanApi;
 import io.quorumfence.coordinator.api.CloudStackApi;
 import io.quorumfence.coordinator.api.GateApi;
 import io.quorumfence.coordinator.api.LiveFeed;
@@ -195,6 +196,7 @@ public final class Coordinator implements AutoCloseable {
                     recovery,
                     others::of,
                     cell -> clouds.containsKey(cell) ? clouds.get(cell).outlooks() : List.of());
+            clouds.forEach((cell, cloud) -> pictures.takeRisksFrom(cell, cloud::risks));
             new AlertRelay(gate, calls, pictures).start(vertx);
             notifications.values().forEach(loop -> loop.start(pictures, peers));
             FailoverMetrics.bind(registry, gate, pictures::risks, others::of);
@@ -202,6 +204,7 @@ public final class Coordinator implements AutoCloseable {
             GateApi api = new GateApi(vertx, gate, history, registry::scrape, document, pictures);
             Router router = api.router();
             new PermitRedemption(gate, calls).mount(router);
+            new CloudPlanApi(gate, clouds).mount(router);
             new RecoveryApi(gate, recovery).mount(router);
             LiveFeed live = new LiveFeed(vertx, gate, history, access, pictures, peers::others);
             live.mount(router);

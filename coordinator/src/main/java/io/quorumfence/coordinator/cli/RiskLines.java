@@ -13,13 +13,14 @@ final class RiskLines {
 
     private RiskLines() {}
 
-    static List<String> atRisk(RiskSummary risks, boolean all) {
+    static List<String> atRisk(RiskSummary risks, boolean all, boolean hasRecovery) {
         List<String> lines = new ArrayList<>();
         risks.vms().stream()
                 .limit(all ? risks.vms().size() : NAMED_MAX)
                 .forEach(vm -> lines.add(vm.name() + " (on " + vm.host() + "): " + Phrases.ended(vm.detail())));
         if (risks.atRisk() > lines.size()) {
-            lines.add("and " + (risks.atRisk() - lines.size()) + " more; qf recovery lists them");
+            lines.add("and " + (risks.atRisk() - lines.size()) + " more; "
+                    + (hasRecovery ? "qf recovery" : "qf plan --lose HOST") + " lists them");
         }
         if (risks.atRisk() > 0) {
             lines.addAll(

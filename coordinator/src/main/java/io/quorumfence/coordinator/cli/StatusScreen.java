@@ -48,7 +48,8 @@ final class StatusScreen {
         screen.section("Migrating:", screen.cut(MigrationLines.of(cell.migrations()), HOSTS_MAX));
         screen.section("Hosts:", screen.hosts());
         screen.section("Alerts:", screen.alerts());
-        screen.section("At risk if their host fails:", RiskLines.atRisk(cell.risks(), all));
+        screen.section(
+                "At risk if their host fails:", RiskLines.atRisk(cell.risks(), all, !"off".equals(cell.recovery())));
         screen.lines.add("");
         screen.lines.addAll(RiskLines.notes(cell.risks()));
         screen.lines.addAll(failover(cell.failover()));

@@ -27,6 +27,7 @@ public final class CellPictures {
     private final Map<CellId, RecoveryLoop> recovery;
     private final Function<CellId, CoordinatorCensus> coordinators;
     private final Function<CellId, List<CloudOutlook>> inCloud;
+    private final Map<CellId, Supplier<Risks>> cloudRisks = new HashMap<>();
     private final Map<CellId, CellConditions> cells = new HashMap<>();
     private final Map<CellId, CellPicture> latest = new ConcurrentHashMap<>();
 
@@ -56,6 +57,11 @@ public final class CellPictures {
         conditions(cell).include(alerts);
     }
 
+    /** For a cell whose VMs a cloud restarts. */
+    public void takeRisksFrom(CellId cell, Supplier<Risks> forecast) {
+        cloudRisks.put(cell, forecast);
+    }
+
     public CellConditions conditions(CellId cell) {
         return cells.computeIfAbsent(
                 cell,
@@ -77,7 +83,7 @@ public final class CellPictures {
     }
 
     public Risks risks(CellId cell) {
-        return loop(cell).map(RecoveryLoop::risks).orElse(Risks.NONE);
+        return loop(cell).map(RecoveryLoop::risks).orElseGet(cloudRisks.getOrDefault(cell, () -> Risks.NONE));
     }
 
     /** Empty where recovery is off. */

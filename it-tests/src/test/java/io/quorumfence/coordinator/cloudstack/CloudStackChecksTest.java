@@ -20,6 +20,8 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,13 +77,49 @@ class CloudStackChecksTest {
 
     private Command.Output check() throws IOException {
         try (Coordinator coordinator = Coordinator.start(config())) {
-            Command.Output said = Command.of(
-                            Path.of(System.getProperty("java.home"), "bin/java"), "-XX:TieredStopAtLevel=1")
-                    .with("-cp", System.getProperty("java.class.path"), Qf.class.getName(), "cloudstack")
-                    .with("--coordinator", "http://127.0.0.1:" + coordinator.port())
-                    .run();
-            assertThat(said.out() + said.err()).doesNotContain(API_KEY, SECRET_KEY);
-            return said;
+            return qf(coordinator, "cloudstack");
+        }
+    }
+
+    private static Command.Output qf(Coordinator coordinator, String... words) {
+        Command.Output said = Command.of(
+                        Path.of(System.getProperty("java.home"), "bin/java"), "-XX:TieredStopAtLevel=1")
+                .with("-cp", System.getProperty("java.class.path"), Qf.class.getName())
+                .with((Object[]) words)
+                .with("--coordinator", "http://127.0.0.1:" + coordinator.port())
+                .run();
+        assertThat(said.out() + said.err()).doesNotContain(API_KEY, SECRET_KEY);
+        return said;
+    }
+
+    /** h2 has room for all four VMs of h1, but only for two below the threshold. */
+    @Test
+    void theCheckThePlanAndTheStatusForecastAThreshold() throws IOException {
+        server.with(() -> {
+            TestCloud.Host first = server.cloud.addHost("kvm1", "192.0.2.1");
+            TestCloud.Host second = server.cloud.addHost("h2", "192.0.2.2");
+            second.memoryMiB = 10_240;
+            second.otherMiB = 6_144;
+            return IntStream.rangeClosed(1, 4)
+                    .mapToObj(number -> server.cloud.addVm(new UUID(1, number).toString(), first))
+                    .toList();
+        });
+        String setting = "cluster.memory.allocated.capacity.disablethreshold";
+        try (Coordinator coordinator = Coordinator.start(config())) {
+            assertThat(qf(coordinator, "cloudstack").out())
+                    .contains("WARN  if h1 fails, 2 of its 4 HA VMs would stay down", setting + " (0.85)")
+                    .doesNotContain("if h2 fails");
+            assertThat(qf(coordinator, "status").out()).contains("vm-0004 (on h1): CloudStack would not", setting);
+            Command.Output plan = qf(coordinator, "plan", "--lose", "h1");
+            assertThat(plan.out()).contains("2 would restart, 2 would not fit", setting);
+            assertThat(plan.code()).isEqualTo(1);
+
+            server.with(() -> server.cloud.settings.put("mem.overprovisioning.factor", "1.2"));
+            assertThat(qf(coordinator, "plan", "--lose", "h1").code()).isZero();
+            assertThat(qf(coordinator, "cloudstack").out())
+                    .contains("OK    if h1 fails, CloudStack has room for its 4");
+            server.with(() -> server.api.broken.add("listRouters"));
+            assertThat(qf(coordinator, "plan", "--lose", "h1").err()).contains("the VMs of kvm1 cannot be listed");
         }
     }
 
@@ -108,6 +146,7 @@ class CloudStackChecksTest {
         server.with(() -> server.cloud.settings.put("vm.ha.enabled", "false"));
         server.with(() -> server.cloud.settings.put("ha.vm.restart.hostup", "false"));
         server.with(() -> server.api.denied.add("declareHostAsDegraded"));
+        server.with(() -> server.api.denied.add("listServiceOfferings"));
         server.with(() -> server.api.version = "4.16.1.0");
         Command.Output said = check();
         assertThat(said.out())
@@ -117,10 +156,17 @@ class CloudStackChecksTest {
                 .contains("FAIL  vm.ha.enabled is false", "WARN  Host HA may reset kvm1")
                 .contains("gives up after 4 min", "set max.retries to 31", "restart each management server")
                 .contains("WARN  management server cloud2 runs on h1", "no VM restarts for 150 s")
-                .contains("WARN  the user may not call stopRouter")
+                .contains("WARN  the user may not call stopRouter", "may not call listServiceOfferings, so each router")
                 .contains("set ha.vm.restart.hostup to true", "WARN  no call is made while");
         assertThat(said.code()).isEqualTo(1);
         assertThat(server.with(() -> server.api.changes.size())).isZero();
+    }
+
+    @Test
+    void namesTheSettingThatForbidsForcedStops() throws IOException {
+        server.with(() -> server.cloud.settings.put("allow.user.force.stop.vm", "false"));
+        assertThat(check().out()).contains("WARN  allow.user.force.stop.vm is false");
+        assertThat(server.requests).anyMatch(request -> "account1".equals(request.get("accountid")));
     }
 
     @Test

@@ -46,6 +46,10 @@ public enum ApiRefusal implements RefusalCode {
             "no-agents",
             "No agent of the cell answers.",
             "Check that the agents run and that the coordinator reaches their HTTPS port."),
+    CLOUD_UNREAD(
+            "cloud-unread",
+            "The coordinator cannot read the cloud's hosts and VMs.",
+            "Run qf cloudstack, and correct what it reports."),
     AGENT_SILENT(
             "agent-silent",
             "An agent does not answer.",

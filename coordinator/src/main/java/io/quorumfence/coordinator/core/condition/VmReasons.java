@@ -63,6 +63,8 @@ final class VmReasons {
                 .toList();
         if (!away.isEmpty()) {
             riskRemedy = "Put " + Phrases.some(away) + " back in service, then check again.";
+        } else if (recovery.isEmpty()) {
+            riskRemedy = "Add capacity, or remove the cause in the cloud. qf plan --lose HOST shows each VM.";
         } else if (catalog.wanted().stream()
                 .anyMatch(vm -> vm.profile().startsAtBoot() && !vm.profile().resumes())) {
             riskRemedy = "Run qf cell enforce, which makes autostart safe, then check again.";
