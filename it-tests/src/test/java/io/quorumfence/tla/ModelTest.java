@@ -215,8 +215,8 @@ class ModelTest {
                 arguments("VoteOneHost", Set.of("BriefBars"), "PromiseIsKept"),
                 arguments("VoteOneHost", Set.of("TripwireLast"), "PromiseIsKept"),
                 arguments("CountsFourHosts", Set.of("ToldIsNewer"), "RenewedBeforeLastSeen"),
-                arguments("JoinOneHost", Set.of("WishAfterFlight"), "JoinedAfterFlight"),
-                arguments("JoinOneHost", Set.of("WishNamesEntry"), "RunningIsRecorded"));
+                arguments("JoinOneHost", Set.of("RequestAfterFlight"), "JoinedAfterFlight"),
+                arguments("JoinOneHost", Set.of("RequestNamesEntry"), "RunningIsRecorded"));
     }
 
     static Stream<Arguments> rulesOfOutages() {

@@ -85,4 +85,22 @@ public record AckRequest(
             Terms terms) {
         this(from, to, incarnation, phase, sequence, echo, recordVersion, membership, epoch, terms, false);
     }
+
+    public AckRequest takingMessages() {
+        return new AckRequest(
+                from,
+                to,
+                incarnation,
+                phase,
+                sequence,
+                echo,
+                recordVersion,
+                membership,
+                epoch,
+                terms,
+                standIn,
+                noVms,
+                true,
+                votes);
+    }
 }

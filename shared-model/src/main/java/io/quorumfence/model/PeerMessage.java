@@ -60,4 +60,12 @@ public sealed interface PeerMessage {
             counted = List.copyOf(counted);
         }
     }
+
+    /**
+     * Asks a peer to include the sender's join in its next change of the record.
+     *
+     * @param replaces the counter of the sender's entry in the record, 0 for none; the request is void on any other
+     */
+    record JoinRequest(HostId from, HostId to, Incarnation life, long replaces, int membership)
+            implements PeerMessage {}
 }

@@ -5,6 +5,7 @@ import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
@@ -47,6 +48,21 @@ final class JoinRules {
         }
         draft.put(new HostEntry(host, life, false));
         return new Applied(draft.next());
+    }
+
+    /**
+     * The record with another host's join, or the same record if the request is void. A late request may have a higher
+     * counter than an incarnation of a later boot, and would then prove that one gone (Join.tla).
+     */
+    static CellRecord granting(PeerMessage.JoinRequest request, CellRecord record) {
+        long entry = record.host(request.from())
+                .map(found -> found.incarnation().counter())
+                .orElse(0L);
+        if (entry != request.replaces() || record.membership() != request.membership()) {
+            return record;
+        }
+        ChangeResult result = join(new RecordChange.Join(request.from(), request.life()), record);
+        return result instanceof Applied applied ? applied.next() : record;
     }
 
     /**

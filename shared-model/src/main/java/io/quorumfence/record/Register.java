@@ -1,6 +1,7 @@
 package io.quorumfence.record;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
 import java.util.Collection;
@@ -147,6 +148,11 @@ public final class Register {
     public void submit(long request, RecordChange change, long nowNs) {
         proposer.requests.change(request, change);
         proposer.startIfIdle(nowNs);
+    }
+
+    /** Replaces the joins of other hosts that this host adds to its own changes. */
+    public void includeJoins(List<PeerMessage.JoinRequest> requests) {
+        proposer.requests.includeJoins(requests);
     }
 
     /** Asks for a linearizable read; answered by an outcome with the same number. */

@@ -1,5 +1,6 @@
 package io.quorumfence.record;
 
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.message.StartRefusal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,6 +26,8 @@ final class Requests {
      * minority may still be decided in the next version, and in no later one.
      */
     private long firstVersion;
+    /** Other hosts' joins. They go with whatever this host proposes, and begin no pass. */
+    private List<PeerMessage.JoinRequest> joins = List.of();
 
     /**
      * @param change empty for a read
@@ -46,10 +49,15 @@ final class Requests {
         waiting.putAll(from.waiting);
         outcomes.addAll(from.outcomes);
         firstVersion = from.firstVersion;
+        joins = from.joins;
     }
 
     void change(long request, RecordChange change) {
         waiting.put(request, new Waiting(Optional.of(change), NOT_YET_ASKED));
+    }
+
+    void includeJoins(List<PeerMessage.JoinRequest> requests) {
+        joins = List.copyOf(requests);
     }
 
     void read(long request) {
@@ -134,17 +142,29 @@ final class Requests {
         return applies ? fitting(changes, base, room) : Optional.empty();
     }
 
-    private static Optional<CellRecord> fitting(List<RecordChange> changes, CellRecord base, BlockRoom room) {
+    private Optional<CellRecord> fitting(List<RecordChange> changes, CellRecord base, BlockRoom room) {
         if (StorageList.isClosed(base)) {
             return Optional.of(StorageRules.opened(base));
         }
         for (int most = changes.size(); most > 0; most /= 2) {
             CellRecord next = folded(base, changes.subList(0, most));
             if (room.takes(base, next)) {
-                return Optional.of(next);
+                return Optional.of(withJoins(base, next, room));
             }
         }
         return Optional.empty();
+    }
+
+    private CellRecord withJoins(CellRecord base, CellRecord next, BlockRoom room) {
+        if (joins.isEmpty() || StorageList.isClosed(next)) {
+            return next;
+        }
+        CellRecord all = next;
+        for (PeerMessage.JoinRequest request : joins) {
+            all = JoinRules.granting(request, all);
+        }
+        all = all.withVersion(next.version());
+        return room.takes(base, all) ? all : next;
     }
 
     /** Permits come last, so that a burst of them does not hold up what they rest on. */

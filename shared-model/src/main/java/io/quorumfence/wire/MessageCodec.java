@@ -6,11 +6,12 @@ import io.quorumfence.model.PeerMessage;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The payloads of the datagrams that are no part of a renewal. {@code stand_in_wire.c} has the other side. */
+/** The payloads of the datagrams that are no part of a renewal. See also {@code stand_in_wire.c}. */
 final class MessageCodec {
     private static final int QUESTION = 3;
     private static final int COUNT = 4;
     private static final int VOTE = 5;
+    private static final int JOIN_REQUEST = 6;
 
     private MessageCodec() {}
 
@@ -35,6 +36,12 @@ final class MessageCodec {
             to.number(count.counted().size());
             count.counted().forEach(to::flag);
             return COUNT;
+        }
+        if (message instanceof PeerMessage.JoinRequest request) {
+            TermsCodec.write(to, request.life());
+            to.number(request.replaces());
+            to.number(request.membership());
+            return JOIN_REQUEST;
         }
         PeerMessage.Vote vote = (PeerMessage.Vote) message;
         to.number(vote.askedNs());
@@ -79,6 +86,9 @@ final class MessageCodec {
                         token(from),
                         Codes.OPINION.read(from),
                         from.number());
+            case JOIN_REQUEST ->
+                new PeerMessage.JoinRequest(
+                        host(from), host(from), TermsCodec.readIncarnation(from), from.number(), from.small());
             default -> throw new MalformedException("kind " + kind);
         };
     }

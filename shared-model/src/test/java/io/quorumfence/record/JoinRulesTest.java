@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
@@ -24,6 +25,22 @@ class JoinRulesTest {
 
     private Proof lastProof() {
         return cell.lastClaim().proof().orElseThrow();
+    }
+
+    @Test
+    void grantsARequestOnlyOnTheEntryAndMembershipThatItNames() {
+        CellRecord record = cell.record();
+        int membership = record.membership();
+
+        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, life(3, 2), 1, membership), record)
+                        .isJoined(B, life(3, 2)))
+                .isTrue();
+        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, life(3, 2), 0, membership), record))
+                .isEqualTo(record);
+        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, life(3, 2), 1, membership + 1), record))
+                .isEqualTo(record);
+        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, life(1, 2), 1, membership), record))
+                .isEqualTo(record);
     }
 
     @Test

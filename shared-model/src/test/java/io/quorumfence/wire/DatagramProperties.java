@@ -6,6 +6,7 @@ import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.Terms;
 import io.quorumfence.model.WatchdogKind;
@@ -26,6 +27,12 @@ class DatagramProperties {
     void anAnswerComesBackAsItWasSent(@ForAll long seed) {
         Ack ack = new Samples(seed).ack();
         assertThat(codec.decode(codec.encode(ack))).isEqualTo(new DatagramCodec.Answer(ack));
+    }
+
+    @Property(tries = 300)
+    void aMessageComesBackAsItWasSent(@ForAll long seed) {
+        PeerMessage message = new Samples(seed).message();
+        assertThat(codec.decode(codec.encode(message))).isEqualTo(new DatagramCodec.Message(message));
     }
 
     @Property(tries = 60)

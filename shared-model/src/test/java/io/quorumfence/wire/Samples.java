@@ -13,6 +13,8 @@ import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.MailStage;
+import io.quorumfence.model.Opinion;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
@@ -135,6 +137,22 @@ final class Samples {
                 below(2) == 0,
                 below(2) == 0,
                 below(2) == 0);
+    }
+
+    PeerMessage message() {
+        HostId from = host(below(16));
+        HostId to = host(below(16));
+        Optional<FenceToken> token = below(2) == 0 ? Optional.empty() : Optional.of(new FenceToken(1 + below(999)));
+        return switch (below(4)) {
+            case 0 ->
+                new PeerMessage.Question(
+                        from, to, number(), number(), host(below(16)), number(), number(), token, number());
+            case 1 ->
+                new PeerMessage.Vote(from, to, number(), host(below(16)), token, oneOf(Opinion.values()), number());
+            case 2 ->
+                new PeerMessage.Count(from, to, number(), below(100), number(), List.of(true, below(2) == 0, false));
+            default -> new PeerMessage.JoinRequest(from, to, life(), number(), below(100));
+        };
     }
 
     Ack ack() {

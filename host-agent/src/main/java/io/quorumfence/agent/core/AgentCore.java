@@ -80,6 +80,7 @@ public final class AgentCore implements Core<AgentState> {
         s.latch.retry(nowNs, out);
         s.pill.report(out);
         s.joining.progress(nowNs, out);
+        s.joining.shareRequest(s.lanes, s.peers, nowNs, out);
         s.policy.progress(s.lease.isEndPromised(), s.lease.endNs(), nowNs, out);
         s.lease.arm(s.armingDemand(), nowNs, out);
         s.latch.checkIdleClaim(nowNs, out);

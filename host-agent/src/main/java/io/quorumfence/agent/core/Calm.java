@@ -1,6 +1,7 @@
 package io.quorumfence.agent.core;
 
 import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
@@ -38,7 +39,9 @@ final class Calm {
     /** They come by the hundred in a beat of a large cell, and each only tells something of one peer. */
     static boolean isDatagram(Observation observation) {
         return observation instanceof PeerObservation.AckRequestArrived
-                || observation instanceof PeerObservation.AckArrived;
+                || observation instanceof PeerObservation.AckArrived
+                || (observation instanceof PeerObservation.MessageArrived arrived
+                        && arrived.message() instanceof PeerMessage.JoinRequest);
     }
 
     /** What has to follow at once was done, or asked for, as it was taken in. */

@@ -30,6 +30,8 @@ final class PeerDesk {
         } else if (observation instanceof PeerObservation.MessageArrived arrived) {
             if (arrived.message() instanceof PeerMessage.Vote vote) {
                 s.fencing.voted(vote, nowNs, out);
+            } else if (arrived.message() instanceof PeerMessage.JoinRequest request) {
+                s.joining.requestArrived(request, nowNs);
             }
         } else if (observation instanceof PeerObservation.StorageSaid said) {
             s.detector.storageSaid(said);

@@ -32,6 +32,19 @@ final class RecordMutants {
                 looksOnceAfterBoot(),
                 writesRightAfterBoot(),
                 unjoinedLivesShowThemselves(),
+                Mutant.of("hosts-join-in-turn", "3")
+                        .shared("record/Requests.java", "joins.isEmpty() ||", "true ||")
+                        .shownBy("join-together"),
+                Mutant.of("join-request-right-after-boot", "5")
+                        .core(
+                                "replica/BallotIo.java",
+                                "mayWrite ? replica.register.want(lane.id()) : Optional.empty()",
+                                "replica.register.want(lane.id())"
+                                        + ".filter(w -> mayWrite || !(w instanceof RegisterWant.Round))")
+                        .shownBy("join-request-early"),
+                Mutant.of("late-join-request-counts", "3")
+                        .shared("record/JoinRules.java", "entry != request.replaces() || ", "")
+                        .shownBy("join-request-late"),
                 mailSharesABlock(),
                 anotherMembershipJoins(),
                 anotherMembershipCounts(),

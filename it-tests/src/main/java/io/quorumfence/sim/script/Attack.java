@@ -77,6 +77,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 MemberAttacks.all(),
                 ShutdownAttacks.all(),
                 SlowStorageAttacks.all(),
+                JoinAttacks.all(),
                 SecondFailureAttacks.all(),
                 IdleHostAttacks.all(),
                 CloudStackAttacks.all(),
@@ -110,7 +111,8 @@ public record Attack(String name, String what, Supplier<String> script) {
 
     /** The scripts that take too long for the ordinary tests, and for many rolls. */
     static List<Attack> slow() {
-        return MigrationAttacks.slow();
+        return Stream.concat(MigrationAttacks.slow().stream(), JoinAttacks.slow().stream())
+                .toList();
     }
 
     public static Attack named(String name) {

@@ -25,12 +25,13 @@ public sealed interface PeerCommand extends Command {
     /** A datagram on the plane the request came in by. */
     record SendAck(PlaneId plane, Ack ack) implements PeerCommand {}
 
-    /** A datagram on every configured plane. A question for a promise waits for the journal like {@link AskPromise}. */
+    /** A datagram on every configured plane. A request to join and a question for a promise wait for the journal. */
     record SendMessage(PeerMessage message) implements PeerCommand {
         @Override
         public boolean needsFlush() {
-            return message instanceof PeerMessage.Question asked
-                    && asked.token().isPresent();
+            return message instanceof PeerMessage.JoinRequest
+                    || (message instanceof PeerMessage.Question asked
+                            && asked.token().isPresent());
         }
     }
 

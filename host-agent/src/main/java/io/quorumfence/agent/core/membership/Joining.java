@@ -7,19 +7,23 @@ import io.quorumfence.agent.core.fencing.FencingView;
 import io.quorumfence.agent.core.host.LocalHost;
 import io.quorumfence.agent.core.host.Quarantine;
 import io.quorumfence.agent.core.lease.Lease;
+import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.reaction.SelfFencePolicy;
 import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.agent.core.selffence.Latch;
 import io.quorumfence.agent.core.selffence.Pill;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.agent.core.witness.Witness;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.RegisterOutcome;
+import java.util.Optional;
 
 /**
  * How a life begins: read the record, take the next number, decide JOINED. A latched host joins anew only after its
@@ -38,6 +42,7 @@ public final class Joining {
     private final Latch latch;
     private final Pill pill;
     private final Membership membership;
+    private final JoinRequests requests;
 
     private boolean joinAsked;
 
@@ -65,6 +70,7 @@ public final class Joining {
         this.latch = latch;
         this.pill = pill;
         this.membership = membership;
+        requests = new JoinRequests(context, replica);
     }
 
     public Joining copy(
@@ -82,6 +88,7 @@ public final class Joining {
         Joining twin = new Joining(
                 context, replica, local, quarantine, policy, lease, witness, fencing, latch, pill, membership);
         twin.joinAsked = joinAsked;
+        twin.requests.copyFrom(requests);
         return twin;
     }
 
@@ -100,6 +107,15 @@ public final class Joining {
                 begin(record, nowNs, out);
             }
         }
+    }
+
+    /** Tells the peers of a join that takes long, and forgets their old requests. */
+    public void shareRequest(StorageView lanes, NetworkView peers, long nowNs, Out out) {
+        requests.progress(joinAsked ? Optional.of(local.requireLife()) : Optional.empty(), lanes, peers, nowNs, out);
+    }
+
+    public void requestArrived(PeerMessage.JoinRequest request, long nowNs) {
+        requests.arrived(request, nowNs);
     }
 
     private void begin(CellRecord record, long nowNs, Out out) {

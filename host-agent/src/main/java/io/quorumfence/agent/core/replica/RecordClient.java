@@ -1,13 +1,22 @@
 package io.quorumfence.agent.core.replica;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
+import java.util.List;
+import java.util.Optional;
 
 /** Reads and changes the cell record. An outcome comes back later, with the {@link Pending} of its request. */
 public interface RecordClient extends RecordView {
     /** Proposes a change. The outcome is decided or refused. */
     void submit(RecordChange change, Pending why, long nowNs);
+
+    /** Replaces the joins of other hosts that go with this host's own changes. */
+    void includeJoins(List<PeerMessage.JoinRequest> requests);
+
+    /** Why the stored record does not fit this configuration; empty when it does. */
+    Optional<String> obstacle();
 
     /** Starts a linearizable read. */
     void read(Pending why, long nowNs);

@@ -12,6 +12,7 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.AgedClaim;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
@@ -189,7 +190,7 @@ public final class RecordReplica implements RecordClient {
         return storedEpoch;
     }
 
-    /** Why the stored record does not fit this configuration; empty when it does. */
+    @Override
     public Optional<String> obstacle() {
         return register.obstacle();
     }
@@ -315,6 +316,11 @@ public final class RecordReplica implements RecordClient {
     @Override
     public void shown(CellRecord record, long nowNs) {
         register.shown(record, nowNs);
+    }
+
+    @Override
+    public void includeJoins(List<PeerMessage.JoinRequest> requests) {
+        register.includeJoins(requests);
     }
 
     /** Makes every change of the record begin with a read. */
