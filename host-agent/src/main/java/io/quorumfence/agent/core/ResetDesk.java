@@ -3,6 +3,7 @@ package io.quorumfence.agent.core;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
@@ -19,6 +20,7 @@ import io.quorumfence.record.EndedLives;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Ends the incarnation of a host that still has its lease, but whose disks or libvirt hang. The host latches and lets
@@ -81,16 +83,30 @@ final class ResetDesk {
                 .filter(peer ->
                         living.contains(peer) && s.detector.networkAge(peer, nowNs) < s.detector.suspectNs(peer))
                 .toList();
-        long agents =
-                heard.stream().filter(peer -> !s.detector.hasNoAgent(peer)).count();
-        if (agents < Quorum.blocking(living.size())) {
-            return no(CellRefusal.HOST_NEEDED.code(), "only " + agents + " of " + living.size() + " hosts could vote");
+        long votes = votes(s, heard);
+        if (votes < Quorum.blocking(living.size())) {
+            return no(CellRefusal.HOST_NEEDED.code(), "only " + votes + " of " + living.size() + " hosts could vote");
         }
         // A single peer has its storages, or neither the coordinator nor the disk watch would ask for the reset.
         return heard.size() > 1
                         && heard.size() < Quorum.majority(record.counted().size())
                 ? no(CellRefusal.HOST_NEEDED.code(), "the other hosts may need " + self + " for their leases")
                 : Optional.empty();
+    }
+
+    /** A stand-in fences no host itself, so its vote counts only beside an agent that would ask for it. */
+    private static long votes(AgentState s, List<HostId> heard) {
+        List<HostId> agents =
+                heard.stream().filter(peer -> !s.detector.hasNoAgent(peer)).toList();
+        boolean asks = requests(s, agents).anyMatch(request -> request.takesMessages() && !request.standIn());
+        Stream<AckRequest> standIns = requests(s, heard).filter(request -> !agents.contains(request.from()));
+        return agents.size() + (asks ? standIns.filter(AckRequest::votes).count() : 0);
+    }
+
+    private static Stream<AckRequest> requests(AgentState s, List<HostId> hosts) {
+        return s.peers.all().stream()
+                .filter(peer -> hosts.contains(peer.host()))
+                .flatMap(peer -> Stream.ofNullable(peer.request()));
     }
 
     private static Optional<Refusal> no(String code, String detail) {

@@ -30,8 +30,17 @@ final class HangingHostMutants {
                         .core("ResetDesk.java", "s.policy.oweReset();", "")
                         .shownBy("hung-libvirt"),
                 Mutant.of("reset-without-votes", "0130")
-                        .core("ResetDesk.java", "agents < Quorum.blocking(living.size())", "false")
+                        .core("ResetDesk.java", "votes < Quorum.blocking(living.size())", "false")
                         .shownBy("hung-refused"),
+                Mutant.of("reset-counts-no-stand-in", "0130")
+                        .core("ResetDesk.java", "(asks ? ", "(false ? ")
+                        .shownBy("hung-beside-stand-in"),
+                Mutant.of("reset-counts-every-stand-in", "0130")
+                        .core("ResetDesk.java", ".filter(AckRequest::votes)", "")
+                        .shownBy("hung-beside-old-stand-in"),
+                Mutant.of("reset-without-claimer", "0130")
+                        .core("ResetDesk.java", "(asks ? ", "(true ? ")
+                        .shownBy("hung-beside-stand-ins"),
                 Mutant.of("crash-needs-libvirt", "13")
                         .core("VmInventory.java", "(scanned && wasComplete && hookEnforces)", "false")
                         .shownBy("hung-libvirt-crash"),

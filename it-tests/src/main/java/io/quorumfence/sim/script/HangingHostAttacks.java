@@ -5,6 +5,8 @@ import static io.quorumfence.sim.script.DiskAttacks.disks;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.sim.schedule.GuideSettings;
 import io.quorumfence.sim.schedule.StoryPlan;
 import io.quorumfence.sim.world.SimCell;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A host keeps its lease while its disks or its libvirt hang. */
 final class HangingHostAttacks {
@@ -31,6 +34,10 @@ final class HangingHostAttacks {
     private HangingHostAttacks() {}
 
     static List<Attack> all() {
+        return Stream.concat(ordered().stream(), automatic().stream()).toList();
+    }
+
+    private static List<Attack> ordered() {
         return List.of(
                 alerting("hung-disk", "an operator fences a host whose disks hang", 3, HangingHostAttacks::fenced),
                 alerting("hung-disk-of-two", "the same with two hosts", 2, HangingHostAttacks::fenced),
@@ -39,6 +46,22 @@ final class HangingHostAttacks {
                 new Attack(
                         "hung-libvirt-late-write", "its storage holds its last write", HangingHostAttacks::lateWrite),
                 alerting("hung-refused", "the order would help no VM", 3, HangingHostAttacks::refused),
+                alerting("hung-beside-stand-in", "a stand-in has the second vote", 3, cell -> {
+                    hangWithoutAgents(cell, 3);
+                    mustAnswer(cell, 1, "accepted");
+                    cell.mustMove(1, PROOF_MS);
+                    cell.mustKeepVms(10_000, 2, 3);
+                }),
+                alerting("hung-beside-old-stand-in", "a stand-in of 0.4 does not vote", 3, cell -> {
+                    cell.h(3).standIn.isOfRelease04 = true;
+                    hangWithoutAgents(cell, 3);
+                    mustAnswer(cell, 1, "host-needed");
+                }),
+                alerting("hung-beside-stand-ins", "no peer has an agent", 3, HangingHostAttacks::noClaimer));
+    }
+
+    private static List<Attack> automatic() {
+        return List.of(
                 resetting("hung-reset", "the host resets itself", 3, cell -> {
                     pullCable(cell, 1);
                     cell.mustMove(1, RESET_MS);
@@ -108,6 +131,21 @@ final class HangingHostAttacks {
         mustAnswer(cell, 1, "accepted");
         cell.mustMove(1, PROOF_MS);
         cell.stage.must(cell.stage.await(30_000, () -> cell.h(1).boots > 1), "ORDER", "the host is not reset");
+    }
+
+    private static void hangWithoutAgents(InstalledCell cell, int... hosts) {
+        IntStream.of(hosts).forEach(host -> cell.h(host).agent.stop());
+        cell.h(1).vms.libvirtHangs = true;
+        cell.mustKeepVms(15_000, 1);
+    }
+
+    /** The coordinator would refuse this order itself, so it goes to the agent. */
+    private static void noClaimer(InstalledCell cell) {
+        hangWithoutAgents(cell, 2, 3);
+        ReplyCommand answer =
+                cell.stage.ask(1, id -> new RequestObservation.FenceAsked(id, cell.h(1).id, "ann", "it hangs"));
+        cell.stage.must(
+                String.valueOf(answer).contains("only 0 of 3 hosts could vote"), "ORDER", "the order gets " + answer);
     }
 
     private static void crash(InstalledCell cell) {
