@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 public enum AlertCode implements Message {
     AGENT_AWAY(
             "agent-away",
-            "The host has no running agent. Its stand-in keeps its lease, but it cannot vote, or watch or start a VM.",
+            "The host has no running agent. Its stand-in keeps its lease, but it cannot watch or start a VM.",
             "Run systemctl start quorumfence-agent on the host. If it cannot start, qf host fence HOST --why TEXT"
                     + " stops its VMs so that they can restart elsewhere."),
     AGENT_HANGS(
