@@ -97,9 +97,10 @@ throttle:
   perCell: 40
   wait: 30m
 
-# Pause between two polls of an agent's status: `rest` (100ms to 30s) normally, `busy` (20ms to 1s) while the cell has open
-# requests. Too long: decisions lag. Too short: more load, and no gain in safety. A new request brings the next poll
-# forward, but keeps a pause of a tenth of `busy` and of twice the fastest recent poll.
+# Pause between two polls of an agent's status: `rest` (100ms to 30s) normally, `busy` (20ms to 1s) while the cell has
+# open requests, or a host with a fence device has just fallen silent. Too long: decisions lag. Too short: more load,
+# and no gain in safety. A new request brings the next poll forward, but keeps a pause of a tenth of `busy` and of twice
+# the fastest recent poll.
 polling:
   rest: 1s
   busy: 100ms

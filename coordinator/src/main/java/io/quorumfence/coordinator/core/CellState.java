@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core;
 
 import io.quorumfence.coordinator.core.AgentReport.Answered;
 import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.DeclaredClass;
@@ -22,7 +23,7 @@ import java.util.function.Predicate;
  * @param agents the configured agents, in configured order
  * @param lastKnown where each VM was last listed by its own host, and under which kernel boot
  * @param hasNews whether a poll has ended since the open requests were judged at {@code judgedNs}
- * @param isBusy whether requests are pending, so that the agents are polled at the faster pace
+ * @param isBusy whether requests are pending or a proof is near, so that the agents are polled at the faster pace
  * @param starts permits that were given and whose VM is not known to run yet, by their number
  */
 public record CellState(
@@ -101,6 +102,13 @@ public record CellState(
 
     CellState busy(boolean nowBusy) {
         return new CellState(cell, agents, lastKnown, nowBusy, hasNews, judgedNs, starts);
+    }
+
+    /** Whether a failover may begin before the next poll at rest. */
+    boolean expectsPowerProof() {
+        return agents.values().stream()
+                .flatMap(agent -> agent.answered().stream())
+                .anyMatch(answer -> answer.status().hosts().stream().anyMatch(HostView::mayBeProvenOffSoon));
     }
 
     CellState judged(long nowNs) {

@@ -259,7 +259,9 @@ final class Turn {
         Collection<CellState> known = List.copyOf(cells.values());
         for (CellState cell : known) {
             boolean busy = active.values().stream()
-                    .anyMatch(request -> !request.isClosed() && cell.cell().equals(request.cell()));
+                            .anyMatch(request ->
+                                    !request.isClosed() && cell.cell().equals(request.cell()))
+                    || cell.expectsPowerProof();
             if (busy != cell.isBusy()) {
                 cells.put(cell.cell(), cell.busy(busy));
                 say(new SetPace(cell.cell(), busy));

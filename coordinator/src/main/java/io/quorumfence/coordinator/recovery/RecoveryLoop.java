@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.recovery;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumfence.coordinator.agents.HttpAgentCalls;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
+import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.GateEvent;
 import io.quorumfence.coordinator.core.StartRequest;
@@ -11,6 +12,7 @@ import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.model.Capability;
@@ -61,6 +63,7 @@ public final class RecoveryLoop implements GateListener {
     private Risks risks = Risks.NONE;
     private Map<VmId, String> logged = Map.of();
     private boolean isStepDue;
+    private long recordVersion;
 
     private RecoveryLoop(
             Vertx vertx, GateLoop gate, HttpAgentCalls calls, CellId cell, Planner planner, MeterRegistry meters) {
@@ -192,6 +195,17 @@ public final class RecoveryLoop implements GateListener {
     @Override
     public void decided(GateEvent event) {
         if (cell.equals(event.request().cell())) {
+            stepSoon();
+        }
+    }
+
+    /** A new record may hold a proof, which should not wait for the next tick. */
+    @Override
+    public void polled(CellId polled, HostId host, AgentReport report) {
+        RecordView record =
+                report instanceof AgentReport.Answered answer ? answer.status().record() : null;
+        if (cell.equals(polled) && record != null && record.version() > recordVersion) {
+            recordVersion = record.version();
             stepSoon();
         }
     }

@@ -374,6 +374,22 @@ class GateFlowTest {
     }
 
     @Test
+    void theAgentsArePolledFasterJustAfterAHostWithAFenceDeviceFellSilent() {
+        long suspectMs = HostDouble.FAST.suspectMs();
+        bench.powerLost(suspectMs).statuses();
+        bench.h2.sees(bench.h1).aged(0L, suspectMs).powered();
+        bench.statuses();
+        assertThat(bench.said(GateCommand.SetPace.class)).isEmpty();
+
+        for (long silentMs : List.of(suspectMs / 2, 2 * suspectMs)) {
+            bench.h2.sees(bench.h1).aged(silentMs, silentMs).powered();
+            bench.statuses();
+        }
+        assertThat(bench.said(GateCommand.SetPace.class))
+                .containsExactly(new GateCommand.SetPace(CELL, true), new GateCommand.SetPace(CELL, false));
+    }
+
+    @Test
     void whileRequestsAreOpenTheAgentsArePolledFaster() {
         bench.powerLost(500).ask();
         assertThat(bench.said(GateCommand.SetPace.class)).containsExactly(new GateCommand.SetPace(CELL, true));

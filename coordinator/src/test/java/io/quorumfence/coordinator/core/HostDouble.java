@@ -107,6 +107,7 @@ final class HostDouble {
         private boolean suspected;
         private HostView.RungView timeRung = new HostView.RungView(true, "armed", null);
         private @Nullable Boolean hasSsh;
+        private boolean hasPower;
         private String lastRefusal = "";
         private HostTerms terms = FAST;
         private VmList vms;
@@ -163,6 +164,11 @@ final class HostDouble {
             return publish();
         }
 
+        View powered() {
+            hasPower = true;
+            return publish();
+        }
+
         View works(String stage, String detail) {
             work = new HostView.Work(stage, 100L, null, List.of(), detail);
             return publish();
@@ -200,7 +206,9 @@ final class HostDouble {
                             vms,
                             FAST.suspectMs(),
                             work,
-                            lastRefusal));
+                            lastRefusal,
+                            List.of(),
+                            hasPower));
             return this;
         }
     }

@@ -86,6 +86,18 @@ public record HostView(
                 false);
     }
 
+    /**
+     * Whether the observer may be about to prove the host off by its fence device. It asks the device after half a
+     * suspicion time of silence, and a device that reports off gives the proof soon after the suspicion.
+     */
+    public boolean mayBeProvenOffSoon() {
+        if (!hasPower || self || storageAgeMs == null || networkAgeMs == null || suspectAfterMs == null) {
+            return false;
+        }
+        long silentMs = Math.min(storageAgeMs, networkAgeMs);
+        return silentMs >= suspectAfterMs / 2 && silentMs < 2 * suspectAfterMs;
+    }
+
     /** Age of the last acknowledgement on one network plane. */
     public record PlaneAge(String plane, @Nullable Long ageMs) {}
 
