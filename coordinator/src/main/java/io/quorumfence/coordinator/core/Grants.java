@@ -14,6 +14,7 @@ import io.quorumfence.coordinator.core.Verdict.Refuse;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.Rung;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.StartRefusal;
 import java.util.ArrayList;
@@ -90,10 +91,26 @@ final class Grants {
             // The last host has another life than the proof speaks of: what was learnt of it is void.
             Notes notes = request.notes().withoutWord().troubled(Reason.AMBIGUOUS.code(), no.detail(), false);
             turn.waitAndRetry(request.noting(notes), Awaited.PERMIT, no.detail());
+        } else if (answer instanceof Rejected no && awaitsHeartbeat(turn, request, granting, no)) {
+            turn.waitAndRetry(request.noting(troubled(request.notes(), no)), Awaited.PERMIT, no.detail());
         } else {
             StartRequest noted = request.noting(troubled(request.notes(), answer));
             next(turn, noted, granting);
         }
+    }
+
+    /**
+     * On slow storage, agents need seconds to see the first heartbeat of a rebooted host. Until then only that host
+     * would accept the request, and after a blackout every host would compete for the record with a permit of its own.
+     * So for half of the time that a grant may take, the request waits for the agent that decides all permits at once.
+     */
+    private static boolean awaitsHeartbeat(Turn turn, StartRequest request, Granting granting, Rejected no) {
+        return StartRefusal.SILENT_HOST_MAY_HAVE_IT.code().equals(no.code())
+                && granting.basis() instanceof Basis.HostWord word
+                && word.rung() == Rung.REBORN
+                && turn.view(Objects.requireNonNull(request.cell()))
+                        .isStorageSlow(request.question().destination())
+                && turn.nowNs() - request.notes().grantSinceNs() < turn.grantNs(request) / 2;
     }
 
     private static Notes troubled(Notes notes, PermitAnswer answer) {
