@@ -177,7 +177,8 @@ public final class StatusReader {
                 peer.work() == null ? null : work(peer.work()),
                 text(peer.lastRefusal()),
                 ages(requireNonNullElse(peer.storages(), Map.of())),
-                Boolean.TRUE.equals(peer.power()));
+                Boolean.TRUE.equals(peer.power()),
+                Boolean.TRUE.equals(peer.standInVotes()));
     }
 
     private static List<HostView.PlaneAge> ages(Map<String, @Nullable Long> byName) {

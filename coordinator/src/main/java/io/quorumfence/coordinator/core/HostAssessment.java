@@ -168,6 +168,12 @@ public record HostAssessment(
                         && sights.stream().anyMatch(sight -> sight.view().phase() == AgentPhase.JOINED);
     }
 
+    /** Any agent may have to ask for that vote, and one of release 0.4 cannot. */
+    boolean votesByStandIn() {
+        return state == HostState.AGENT_AWAY
+                && sights.stream().allMatch(sight -> sight.view().standInVotes());
+    }
+
     public SelfFencing selfFencing() {
         if (sights.isEmpty()) {
             return SelfFencing.UNKNOWN;

@@ -15,15 +15,37 @@ import java.util.List;
  * @param stuck the silent ones among them that the cell cannot take out of the count by itself
  * @param unprovable fit hosts whose failure the cell could not prove by itself
  * @param exposed those among them that may run VMs
+ * @param mostLost how many hosts may fail before the stand-ins among the fit ones are of no use
  */
-record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<HostId> exposed) {
+record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<HostId> exposed, int mostLost) {
     static Voters of(CellView view, RecordView record) {
-        List<HostAssessment> counted = record.members().stream()
+        List<HostAssessment> members = record.members().stream()
                 .map(view::assessment)
-                .filter(host -> host.belongs() && !host.hasEnded())
+                .filter(HostAssessment::belongs)
                 .toList();
-        List<HostAssessment> fit =
+        List<HostAssessment> counted =
+                members.stream().filter(host -> !host.hasEnded()).toList();
+        List<HostAssessment> agents =
                 counted.stream().filter(HostAssessment::canVote).toList();
+        List<HostAssessment> all = counted.stream()
+                .filter(host -> host.canVote() || host.votesByStandIn())
+                .toList();
+        Voters byAgents = of(counted, agents, Integer.MAX_VALUE);
+        if (all.size() == agents.size()) {
+            return byAgents;
+        }
+        // A stand-in fences no host itself, and its lease needs a majority of the hosts that are not gone.
+        int present = (int) members.stream()
+                .filter(host -> record.host(host.host())
+                        .filter(RecordView.RecordHost::gone)
+                        .isEmpty())
+                .count();
+        int mostLost = Math.min(agents.size() - 1, all.size() - Quorum.majority(present));
+        Voters byAll = of(counted, all, Math.max(0, mostLost));
+        return byAll.survivesInTurn() >= byAgents.survivesInTurn() ? byAll : byAgents;
+    }
+
+    private static Voters of(List<HostAssessment> counted, List<HostAssessment> fit, int mostLost) {
         List<HostAssessment> unprovable = fit.stream()
                 .filter(host -> host.selfFencing() != SelfFencing.READY && !hasPower(host))
                 .toList();
@@ -43,13 +65,15 @@ record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<Host
                 unprovable.stream()
                         .filter(host -> !isIdle(host))
                         .map(HostAssessment::host)
-                        .toList());
+                        .toList(),
+                mostLost);
     }
 
     /** The worst order loses the unprovable hosts first, because they keep counting. */
     int survivesInTurn() {
         int lost = 0;
         while (exposed.isEmpty()
+                && lost < mostLost
                 && fit - lost > 1
                 && fit - lost - 1 >= Quorum.blocking(fit - lost + absent + Math.min(lost, unprovable))) {
             lost++;
@@ -58,7 +82,7 @@ record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<Host
     }
 
     int survivesAtOnce() {
-        return exposed.isEmpty() ? spare() : 0;
+        return exposed.isEmpty() ? Math.min(spare(), mostLost) : 0;
     }
 
     List<HostId> blockers() {
@@ -68,6 +92,9 @@ record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<Host
     String limit() {
         if (fit > 1 && !exposed.isEmpty()) {
             return exposed.get(0) + " could not be fenced after a power loss";
+        }
+        if (survivesInTurn() == mostLost) {
+            return "a host without an agent votes only while another agent and most hosts run";
         }
         int left = survivesInTurn() == 0 ? Math.max(0, fit - 1) : fit;
         String votes = left + " of " + (fit + absent) + " hosts " + (left == fit ? "can" : "could then")

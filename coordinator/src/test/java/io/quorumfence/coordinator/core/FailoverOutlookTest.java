@@ -67,6 +67,34 @@ class FailoverOutlookTest {
     }
 
     @Test
+    void aStandInVotesOnceEveryAgentCanAskIt() {
+        agentAway(bench.h3);
+        bench.h1.sees(bench.h3).standInVotes();
+        assertThat(outlook().survives()).isZero();
+
+        bench.h2.sees(bench.h3).standInVotes();
+        assertThat(outlook())
+                .extracting(FailoverOutlook::survives, FailoverOutlook::survivesAtOnce)
+                .containsExactly(1, 1);
+        assertThat(outlook().limit()).startsWith("a host without an agent votes only while");
+    }
+
+    @Test
+    void twoStandInsLetTheLastAgentFenceButDoNotSurviveIt() {
+        for (HostDouble host : List.of(bench.h2, bench.h3)) {
+            agentAway(host);
+            bench.h1.sees(host).standInVotes();
+        }
+        assertThat(outlook().survives()).isZero();
+        assertThat(CellAlerts.critical(view())).isEmpty();
+    }
+
+    private void agentAway(HostDouble host) {
+        bench.silent.add(host.id);
+        bench.h1.alerts.add(new AgentStatus.Alert("agent-away", "no agent", 0, host.id, List.of()));
+    }
+
+    @Test
     void namesTheLongerWaitForALoneHost() {
         bench.silent.addAll(List.of(bench.h1.id, bench.h3.id));
         bench.record.claim(1, bench.h1, 1, "h2", ClaimStage.PROVEN);

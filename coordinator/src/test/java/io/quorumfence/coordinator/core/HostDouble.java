@@ -108,6 +108,7 @@ final class HostDouble {
         private HostView.RungView timeRung = new HostView.RungView(true, "armed", null);
         private @Nullable Boolean hasSsh;
         private boolean hasPower;
+        private boolean standInVotes;
         private String lastRefusal = "";
         private HostTerms terms = FAST;
         private VmList vms;
@@ -169,6 +170,11 @@ final class HostDouble {
             return publish();
         }
 
+        View standInVotes() {
+            standInVotes = true;
+            return publish();
+        }
+
         View works(String stage, String detail) {
             work = new HostView.Work(stage, 100L, null, List.of(), detail);
             return publish();
@@ -208,7 +214,8 @@ final class HostDouble {
                             work,
                             lastRefusal,
                             List.of(),
-                            hasPower));
+                            hasPower,
+                            standInVotes));
             return this;
         }
     }

@@ -6,6 +6,7 @@ import io.quorumfence.agent.core.lease.LeaseStatus;
 import io.quorumfence.agent.core.network.PeerView;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.agent.core.storage.Sighting;
+import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostEntry;
@@ -231,7 +232,13 @@ public final class StatusReport {
                 beat.map(b -> b.vms().vms()).orElse(List.of()),
                 beat.map(b -> b.vms().complete()).orElse(false),
                 fencing.work(),
-                fencing.lastRefusal());
+                fencing.lastRefusal(),
+                peer != null && standInVotes(peer) ? true : null);
+    }
+
+    private boolean standInVotes(PeerView peer) {
+        AckRequest request = peer.request();
+        return request != null && request.votes() && nowNs - peer.lastSignNs() < s.detector.suspectNs(peer.host());
     }
 
     private Map<String, @Nullable Long> storageAges(HostId host, @Nullable Incarnation life) {

@@ -2,8 +2,11 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.sim.script.InstalledCell.attack;
 
+import io.quorumfence.agent.core.StatusReport;
 import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Schedules in which a stand-in gives the opinion and the promise that a failover needs (rule 21). */
@@ -69,6 +72,11 @@ final class StandInVoteAttacks {
         List.of(2, 3, 4).forEach(host -> cell.h(host).agent.stop());
         cell.run(15_000);
         StoppedAgentAttacks.mustAlert(cell, 5, "its VMs are still recovered");
+        SimHost h5 = cell.h(5);
+        long voting = StatusReport.message(Objects.requireNonNull(h5.agent.state()), null, h5.nowNs()).hosts().stream()
+                .filter(host -> host instanceof StatusMessage.Peer peer && Boolean.TRUE.equals(peer.standInVotes()))
+                .count();
+        cell.stage.must(voting == 3, "ALERT", "the status of h5 shows " + voting + " stand-ins that vote");
         cell.stage.powerOff(1);
         cell.mustMove(1, USUAL_MS);
     }

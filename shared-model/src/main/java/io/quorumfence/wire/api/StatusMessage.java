@@ -407,6 +407,7 @@ public record StatusMessage(
      * @param planes the age of the last datagram on each network
      * @param storages the age of the last heartbeat on each storage
      * @param beatCounter the incarnation in the newest heartbeat, to which phase, terms and VMs belong
+     * @param standInVotes true while its stand-in is heard and gives opinions and promises; otherwise absent
      */
     public record Peer(
             HostId host,
@@ -432,8 +433,62 @@ public record StatusMessage(
             List<VmId> vms,
             boolean vmsComplete,
             @Nullable Work work,
-            @Nullable String lastRefusal)
-            implements Host {}
+            @Nullable String lastRefusal,
+            @JsonInclude(NON_NULL) @Nullable Boolean standInVotes)
+            implements Host {
+        public Peer(
+                HostId host,
+                @Nullable Integer index,
+                long counter,
+                @Nullable UUID bootId,
+                @Nullable String phase,
+                boolean self,
+                @Nullable Long storageAgeMs,
+                @Nullable Long networkAgeMs,
+                Map<String, @Nullable Long> planes,
+                @Nullable Map<String, @Nullable Long> storages,
+                boolean suspected,
+                @Nullable Long suspectedForMs,
+                @Nullable Long suspectAfterMs,
+                @Nullable Terms terms,
+                @Nullable TimeRung timeRung,
+                @Nullable Boolean ssh,
+                @Nullable Boolean power,
+                @Nullable Long obeyed,
+                @Nullable Long beatCounter,
+                @Nullable UUID beatBootId,
+                List<VmId> vms,
+                boolean vmsComplete,
+                @Nullable Work work,
+                @Nullable String lastRefusal) {
+            this(
+                    host,
+                    index,
+                    counter,
+                    bootId,
+                    phase,
+                    self,
+                    storageAgeMs,
+                    networkAgeMs,
+                    planes,
+                    storages,
+                    suspected,
+                    suspectedForMs,
+                    suspectAfterMs,
+                    terms,
+                    timeRung,
+                    ssh,
+                    power,
+                    obeyed,
+                    beatCounter,
+                    beatBootId,
+                    vms,
+                    vmsComplete,
+                    work,
+                    lastRefusal,
+                    null);
+        }
+    }
 
     /** Whether lease expiry can prove a host fenced, and when. */
     public record TimeRung(

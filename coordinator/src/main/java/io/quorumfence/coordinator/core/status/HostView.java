@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastRefusal code and reason why the observer's last attempt on the host ended, empty if none did
  * @param storages age of the last beat on each storage; empty when the agent does not say
  * @param hasPower whether a power fencing device is configured for the host
+ * @param standInVotes whether the observer hears the host's stand-in, and could ask it for a vote
  */
 public record HostView(
         HostId host,
@@ -40,10 +41,54 @@ public record HostView(
         @Nullable Work work,
         String lastRefusal,
         List<PlaneAge> storages,
-        boolean hasPower) {
+        boolean hasPower,
+        boolean standInVotes) {
     public HostView {
         planes = List.copyOf(planes);
         storages = List.copyOf(storages);
+    }
+
+    public HostView(
+            HostId host,
+            long counter,
+            @Nullable UUID bootId,
+            @Nullable AgentPhase phase,
+            boolean self,
+            @Nullable Long storageAgeMs,
+            @Nullable Long networkAgeMs,
+            List<PlaneAge> planes,
+            boolean suspected,
+            @Nullable Long suspectedForMs,
+            @Nullable HostTerms terms,
+            RungView timeRung,
+            @Nullable Boolean hasSsh,
+            VmList vms,
+            @Nullable Long suspectAfterMs,
+            @Nullable Work work,
+            String lastRefusal,
+            List<PlaneAge> storages,
+            boolean hasPower) {
+        this(
+                host,
+                counter,
+                bootId,
+                phase,
+                self,
+                storageAgeMs,
+                networkAgeMs,
+                planes,
+                suspected,
+                suspectedForMs,
+                terms,
+                timeRung,
+                hasSsh,
+                vms,
+                suspectAfterMs,
+                work,
+                lastRefusal,
+                storages,
+                hasPower,
+                false);
     }
 
     public HostView(
