@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 record AppliedFile(String text, List<Revision> history, Map<String, Object> recoveryDefaults, boolean switchesOn) {
     static final String NAME = ".applied/cell.json";
     static final String PATH = GeneratedFiles.ETC + NAME;
+    private static final String SWITCH_ON = "power.switchOn";
     static final AppliedFile NONE = new AppliedFile("", List.of(), Map.of(), false);
     static final AppliedFile NEW_CELL = new AppliedFile(
             "",
@@ -83,16 +84,22 @@ record AppliedFile(String text, List<Revision> history, Map<String, Object> reco
 
     /** The defaults count only where there are fence devices, and where Quorumfence places the VMs. */
     CellFile withDefaults(CellFile given) {
-        Settings agent = Settings.of(given.agent());
-        CellFile file = switchesOn && agent.get("power.hosts").isPresent()
-                ? given.withAgent(Settings.NONE
-                        .with("power.switchOn", true)
-                        .under(agent.tree())
-                        .tree())
-                : given;
+        CellFile file = switchesOn ? switchingOn(given) : given;
         return MigrationSteps.placesVms(file.wholeRecovery())
                 ? file.withRecovery(
                         new Settings(recoveryDefaults).under(file.recovery()).tree())
+                : file;
+    }
+
+    /** An agent of release 0.4 refuses the key, so a cell file that says false leaves it out. */
+    private static CellFile switchingOn(CellFile file) {
+        Settings agent = Settings.of(file.agent());
+        if (agent.text(SWITCH_ON).equals("off")) {
+            return file.withAgent(agent.with(SWITCH_ON, null).tree());
+        }
+        return agent.get("power.hosts").isPresent()
+                ? file.withAgent(
+                        Settings.NONE.with(SWITCH_ON, true).under(agent.tree()).tree())
                 : file;
     }
 

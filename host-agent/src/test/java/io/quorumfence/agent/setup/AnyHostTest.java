@@ -176,7 +176,9 @@ class AnyHostTest {
         apply("h1", FILE + bmc);
         assertThat(cell.read("h2", "agent.yaml")).contains("switchOn: true");
         apply("h1", FILE + bmc.replace("{hosts:", "{switchOn: false, hosts:"));
-        assertThat(cell.read("h2", "agent.yaml")).contains("switchOn: false");
+        assertThat(cell.read("h2", "agent.yaml"))
+                .as("release 0.4 refuses the key")
+                .doesNotContain("switchOn");
 
         for (String host : ALL) {
             Path kept = cell.file(host, AppliedFile.NAME);
