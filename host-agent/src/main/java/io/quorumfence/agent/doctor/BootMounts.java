@@ -4,6 +4,7 @@ import io.quorumfence.agent.host.Mounts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,8 +26,7 @@ final class BootMounts {
         return lines(root.resolve("etc/fstab"))
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.split("\\s+", -1))
-                .filter(fields -> fields.length > 1
-                        && Path.of(Mounts.unescaped(fields[1])).equals(point))
+                .filter(fields -> fields.length > 1 && names(Mounts.unescaped(fields[1]), point))
                 .anyMatch(fields ->
                         fields.length < 4 || !List.of(fields[3].split(",", -1)).contains("noauto"));
     }
@@ -37,14 +37,21 @@ final class BootMounts {
             for (String name : names == null ? new String[0] : names) {
                 if (lines(root.resolve(directory).resolve(name))
                         .map(line -> line.split("\\s*=\\s*", 2))
-                        .anyMatch(pair -> pair.length == 2
-                                && pair[0].equals("Where")
-                                && Path.of(pair[1]).equals(point))) {
+                        .anyMatch(pair -> pair.length == 2 && pair[0].equals("Where") && names(pair[1], point))) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    /** Without a UTF-8 locale, as over ssh, Java takes no path with an accented letter. */
+    private static boolean names(String text, Path point) {
+        try {
+            return Path.of(text).equals(point);
+        } catch (InvalidPathException e) {
+            return false;
+        }
     }
 
     private static Stream<String> lines(Path file) throws IOException {

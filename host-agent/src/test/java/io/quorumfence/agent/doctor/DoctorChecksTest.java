@@ -93,6 +93,8 @@ class DoctorChecksTest {
                 "etc/fstab | nas:/q /srv/quorum1/ nfs4 _netdev 0 0 | ''",
                 "etc/fstab | nas:/q /srv/quorum1 nfs4 rw,noauto 0 0 | WARN mounts",
                 "etc/fstab | #nas:/q /srv/quorum1 nfs4 defaults | WARN mounts",
+                "etc/fstab | nas:/q /no\\000path nfs4 defaults | WARN mounts",
+                "etc/fstab | nas:/q //srv/quorum1 nfs4 | ''",
                 "etc/fstab | nas:/q /srv/quorum10 nfs4 defaults | WARN mounts",
                 "etc/systemd/system/srv-quorum1.mount | Where = /srv/quorum1 | ''",
                 "etc/systemd/system/srv.mount | Where=/srv | WARN mounts"

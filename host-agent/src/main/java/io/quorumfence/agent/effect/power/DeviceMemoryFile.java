@@ -60,6 +60,7 @@ public final class DeviceMemoryFile {
             try {
                 Set<String> lines = SmallFile.text(file, StandardCharsets.ISO_8859_1)
                         .lines()
+                        .map(String::strip)
                         .collect(Collectors.toSet());
                 inbox.accept(new DeviceMemoryLoaded(new DeviceMemory(hosts(lines, TRUSTED), hosts(lines, DISTRUSTED))));
             } catch (NoSuchFileException e) {

@@ -56,6 +56,13 @@ class DeviceMemoryFileTest {
     }
 
     @Test
+    void blanksThatAnEditorLeftEndNoDistrust() throws IOException {
+        Path file = directory.resolve(DeviceMemoryFile.NAME);
+        Files.writeString(file, Files.readString(file).replace("\n", " \r\n"));
+        assertThat(loaded(file("a", "b"))).isEqualTo(MEMORY);
+    }
+
+    @Test
     void aDeviceWithOtherSettingsIsUnknown() {
         assertThat(loaded(file("c", "b"))).isEqualTo(new DeviceMemory(Set.of(), Set.of(H2)));
         assertThat(loaded(file("b", "a"))).isEqualTo(DeviceMemory.NONE);
