@@ -6,11 +6,21 @@ import java.util.List;
 final class BlackoutMutants {
     private static final String RECOVERY = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
 
+    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
+
     private BlackoutMutants() {}
 
     static List<Mutant> all() {
         return List.of(
                 rerun("restart-is-a-change", "false", "restart-is-no-change"),
+                new Mutant(
+                        "coordinator-keeps-lost-run",
+                        "recovery",
+                        "restart-known-to-coordinator",
+                        0,
+                        List.of(new Mutant.Edit(PLANNER, "LostRuns.java", "catalog.revert(older, change);", "")),
+                        "",
+                        List.of()),
                 rerun("edit-is-a-rerun", "true", "restart-then-edit"),
                 Mutant.of("rerun-hides-unheard-edit", "recovery")
                         .shared("Catalog.java", "mayHaveRerunOlder(vm, run))", "Optional.empty())")

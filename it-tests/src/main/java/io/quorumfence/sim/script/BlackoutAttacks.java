@@ -26,6 +26,11 @@ final class BlackoutAttacks {
                         2,
                         BlackoutAttacks::unchanged),
                 InstalledCell.attack(
+                        "restart-known-to-coordinator",
+                        "the coordinator has outlived both hosts",
+                        2,
+                        BlackoutAttacks::outlived),
+                InstalledCell.attack(
                         "restart-then-edit", "that host has edited one of them", 2, BlackoutAttacks::edited),
                 InstalledCell.attack(
                         "restart-without-edit", "that host never heard of an edit", 2, BlackoutAttacks::unheard),
@@ -60,6 +65,18 @@ final class BlackoutAttacks {
         cell.run(5_000);
         returnAlone(cell, 1);
         cell.recovery.within(LONE_MS, () -> vms.stream().allMatch(cell.recovery::runs), "a VM stays down");
+    }
+
+    private static void outlived(InstalledCell cell) {
+        cell.stage.powerOff(1);
+        cell.mustMove(1, 30_000);
+        cell.recovery.owners.blockJob(cell.h(2), DefaultCell.vmOf(2), false, SimCell.MILLI);
+        cell.run(5_000);
+        cell.stage.powerOff(2);
+        cell.h(1).powerOn();
+        cell.recovery.within(LONE_MS, () -> cell.recovery.runs(VM), "the unchanged VM stays down");
+        cell.run(10_000);
+        cell.stage.must(!cell.recovery.runs(DefaultCell.vmOf(2)), "RECOVERY", "the changed VM runs");
     }
 
     private static void edited(InstalledCell cell) {

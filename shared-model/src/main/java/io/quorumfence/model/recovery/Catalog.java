@@ -240,6 +240,14 @@ public final class Catalog {
         Optional.ofNullable(sync.spread()).ifPresent(all -> all.forEach(spread::merge));
     }
 
+    /** Puts an older entry and its change in place of the VM's present ones. Only for a replica that feeds no other. */
+    public void revert(VmEntry entry, Change change) {
+        vms.remove(entry.vm());
+        announced.remove(entry.vm());
+        merge(entry);
+        announced.merge(change);
+    }
+
     public Optional<Change> latestChange(VmId vm) {
         return announced.find(vm);
     }
@@ -449,6 +457,11 @@ public final class Catalog {
                 changedAt = ++sequence;
                 rows.put(key.apply(value), new Row<>(joined, changedAt));
             }
+        }
+
+        void remove(K id) {
+            index.remove(id);
+            rows.remove(id);
         }
 
         List<V> since(long seen) {

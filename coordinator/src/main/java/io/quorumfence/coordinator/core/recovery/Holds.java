@@ -29,7 +29,7 @@ final class Holds {
     }
 
     /** A coordinator gets no definitions, so an entry that only it has heard of starts nowhere. */
-    private Optional<Machine.Hold> unshared(VmEntry entry) {
+    Optional<Machine.Hold> unshared(VmEntry entry) {
         return catalog.latestChange(entry.vm())
                 .filter(change -> reports.entrySet().stream()
                         .noneMatch(host -> host.getKey().equals(change.by())

@@ -39,6 +39,7 @@ public final class Planner {
     private final Returns returns = new Returns(drains);
     private final Shutdowns shutdowns = new Shutdowns();
     private final Resets resets = new Resets();
+    private final LostRuns lostRuns = new LostRuns();
     private final LossPlans losses = new LossPlans();
     private final Confirmations confirmations = new Confirmations();
     private final RecoveryAlerts summary = new RecoveryAlerts();
@@ -61,6 +62,7 @@ public final class Planner {
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
         catalog.merge(report.feed().changes());
         report.feed().changes().vms().forEach(this::mergeBehindEnd);
+        lostRuns.reported(host, report.feed().changes(), catalog);
         reports.put(host, new Heard(new HostFindings(host, report), nowNs));
         confirmations.note(host, report.feed().changes());
         report.feed().changes().drains().stream()
@@ -108,6 +110,7 @@ public final class Planner {
             return List.of();
         }
         CellFacts facts = known.orElseThrow();
+        lostRuns.forget(catalog, facts, holds());
         Pass pass = pass(facts, nowNs);
         shutdowns.observe(pass);
         drains.reserve(pass);
