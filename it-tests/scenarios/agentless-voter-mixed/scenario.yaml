@@ -16,7 +16,6 @@ steps:
   - await: {writing: {vm: v1, on: h3}, within: 30s}
   - shell: {on: h2, run: "grep -q '^promise .* suspect=h1 ' /run/quorumfence/promises"}
   - downgrade-agent: h2
-  - start-agent: h2
   - await: {phase: {host: h2, is: JOINED}, within: 30s}
   - hold: {writing: {vm: v2, on: h2}, for: 5s}
   # The agent has rewritten the list as it joined the cell's work, and has kept the promise.

@@ -69,7 +69,11 @@ final class HostInstall {
                         .toArray())
                 .within(HAND_OVER)
                 .check("the new agent refuses the configuration of " + box.name());
-        box.signalAgent("TERM");
+        if (box.agentRuns()) {
+            box.signalAgent("TERM");
+        } else {
+            box.keepAgentDown(false);
+        }
     }
 
     private static boolean runsKeeperOf(Box box, Checkout build) {
