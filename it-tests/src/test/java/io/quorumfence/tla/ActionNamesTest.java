@@ -59,6 +59,7 @@ class ActionNamesTest {
             "CommandEnded",
             "LateMailLands",
             "WriteHangs",
+            "SendTurn",
             "LateWriteLands",
             "StorageRestored",
             "Proposed",

@@ -37,6 +37,7 @@ class ModelTest {
                 "StoragesSwapped",
                 "BeatAgeOneReader",
                 "OffPeersThreeHosts",
+                "TurnsThreeHosts",
                 "TrustTwoAgents",
                 "BlocklistAttached",
                 "BlocklistDowngraded"
@@ -221,6 +222,11 @@ class ModelTest {
 
     static Stream<Arguments> rulesOfOutages() {
         return Stream.of(
+                arguments("TurnsThreeHosts", Set.of("MostMembers"), "OneAtATime"),
+                arguments("TurnsThreeHosts", Set.of("AnswersExpire"), "OneAtATime"),
+                arguments("TurnsThreeHosts", Set.of("EachAnswerRenews"), "OneAtATime"),
+                arguments("TurnsThreeHosts", Set.of("NewAgentPauses"), "OneAtATime"),
+                arguments("TurnsThreeHosts", Set.of("NoRule"), "NeverBoth"),
                 arguments("HoldOneHost", Set.of("HoldOnStorages"), "ProvenIsGone"),
                 arguments("HoldOneHost", Set.of("ShortBeforeBeat"), "ProvenIsGone"),
                 arguments("HoldOneHost", Set.of("LongFromItsBeat"), "ProvenIsGone"),

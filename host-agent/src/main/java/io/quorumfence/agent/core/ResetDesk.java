@@ -31,6 +31,8 @@ final class ResetDesk {
     /** A judgement that has waited longer describes the past. */
     private static final long STALE_NS = 2_000 * Timing.MILLI;
 
+    private static final long UNCLAIMED_NS = 60_000 * Timing.MILLI;
+
     private ResetDesk() {}
 
     static void ordered(AgentState s, RequestObservation.FenceAsked asked, long nowNs, Out out) {
@@ -56,6 +58,9 @@ final class ResetDesk {
     static Optional<String> whyNot(AgentState s, List<VmId> hanging, long nowNs) {
         if (!s.inventory.vms().stream().map(VmSeen::vm).allMatch(hanging::contains)) {
             return Optional.of("this host has a VM whose disks are not known to hang");
+        }
+        if (hanging.stream().anyMatch(s.replica::spares)) {
+            return Optional.of("this host has a VM whose class is ignore");
         }
         return objection(s, nowNs).map(Refusal::detail);
     }
@@ -83,7 +88,7 @@ final class ResetDesk {
                 .filter(peer ->
                         living.contains(peer) && s.detector.networkAge(peer, nowNs) < s.detector.suspectNs(peer))
                 .toList();
-        long votes = votes(s, heard);
+        long votes = votes(s, heard) + (heard.isEmpty() ? 0 : seenByOthers(s, record, nowNs));
         if (votes < Quorum.blocking(living.size())) {
             return no(CellRefusal.HOST_NEEDED.code(), "only " + votes + " of " + living.size() + " hosts could vote");
         }
@@ -101,6 +106,16 @@ final class ResetDesk {
         boolean asks = requests(s, agents).anyMatch(request -> request.takesMessages() && !request.standIn());
         Stream<AckRequest> standIns = requests(s, heard).filter(request -> !agents.contains(request.from()));
         return agents.size() + (asks ? standIns.filter(AckRequest::votes).count() : 0);
+    }
+
+    /** Hosts that share no working network with this one. Had they failed, the peers would have claimed them by now. */
+    private static long seenByOthers(AgentState s, CellRecord record, long nowNs) {
+        return s.peers.hosts().stream()
+                .filter(EndedLives.living(record)::contains)
+                .filter(peer -> s.detector.networkAge(peer, nowNs) > Math.max(UNCLAIMED_NS, s.detector.suspectNs(peer)))
+                .filter(peer -> record.claims().stream()
+                        .noneMatch(claim -> claim.suspect().equals(peer) && claim.isOpen()))
+                .count();
     }
 
     private static Stream<AckRequest> requests(AgentState s, List<HostId> hosts) {

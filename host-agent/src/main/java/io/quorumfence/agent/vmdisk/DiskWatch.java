@@ -130,10 +130,13 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
             take(writes.summary());
             List<DiskCommand> commands;
             List<DiskAlert> alerts;
+            boolean mayReset;
             synchronized (this) {
                 commands = core.tick(spec.sight().get(), spec.nowNs().getAsLong());
                 alerts = new ArrayList<>(core.alerts());
+                mayReset = core.considersReset();
             }
+            writes.doubtAll(mayReset);
             for (DiskAlert found : writes.tick(guests::device)) {
                 if (alerts.stream()
                         .noneMatch(known -> known.isTrouble()

@@ -57,6 +57,10 @@ final class WriteWatch implements AutoCloseable {
         return core.awaitingWrite(nowNs.getAsLong());
     }
 
+    synchronized void doubtAll(boolean doubts) {
+        core.doubtAll(doubts);
+    }
+
     synchronized DiskInput.Writes summary() {
         return core.summary();
     }

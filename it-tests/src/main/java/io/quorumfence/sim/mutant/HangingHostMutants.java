@@ -42,7 +42,7 @@ final class HangingHostMutants {
                         .core("ResetDesk.java", "(asks ? ", "(true ? ")
                         .shownBy("hung-beside-stand-ins"),
                 Mutant.of("crash-needs-libvirt", "13")
-                        .core("VmInventory.java", "(scanned && wasComplete && hookEnforces)", "false")
+                        .core("VmInventory.java", "(scanned && areDescribed && hookEnforces)", "false")
                         .shownBy("hung-libvirt-crash"),
                 Mutant.of("crash-has-no-last-writes", "0193")
                         .core(
@@ -50,6 +50,12 @@ final class HangingHostMutants {
                                 "s.inventory.showsEnds(s.context.asksForEachStart())",
                                 "listed.complete()")
                         .shownBy("hung-libvirt-late-write"),
+                Mutant.of("reset-counts-only-heard-hosts", "0130")
+                        .core("ResetDesk.java", "seenByOthers(s, record, nowNs));", "0);")
+                        .shownBy("hung-reset-unheard-voter"),
+                Mutant.of("reset-ends-ignored-vm", "0130")
+                        .core("ResetDesk.java", "hanging.stream().anyMatch(s.replica::spares)", "false")
+                        .shownBy("hung-ignored-vm"),
                 Mutant.of("reset-on-hold", "0130")
                         .core("ResetDesk.java", "s.lease.isOnHold(nowNs)", "false")
                         .shownBy("hung-refused"));

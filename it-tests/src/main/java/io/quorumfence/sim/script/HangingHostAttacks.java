@@ -3,6 +3,7 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.sim.script.DiskAttacks.disks;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
@@ -66,6 +67,17 @@ final class HangingHostAttacks {
                     pullCable(cell, 1);
                     cell.mustMove(1, RESET_MS);
                 }),
+                resetting("hung-reset-by-new-agent", "its agent has never read the record", 3, cell -> {
+                    pullCable(cell, 1);
+                    cell.h(1).upgrade(2_000 * SimCell.MILLI);
+                    cell.mustMove(1, 30_000 + RESET_MS);
+                }),
+                resetting("hung-reset-unheard-voter", "it has no network to one peer", 3, cell -> {
+                    cell.stage.part(1, 3, 1);
+                    pullCable(cell, 1);
+                    cell.mustMove(1, 30_000 + RESET_MS);
+                    cell.mustKeepVms(10_000, 2, 3);
+                }),
                 resetting("hung-reset-in-turn", "the disks of two hosts hang", 3, HangingHostAttacks::inTurn),
                 resetting("hung-everywhere", "the storage stalls for all hosts", 3, cell -> {
                     IntStream.rangeClosed(1, 3)
@@ -79,6 +91,12 @@ final class HangingHostAttacks {
                     cell.mustKeepVms(RESET_MS, 1);
                 }),
                 resetting("hung-beside-healthy", "another VM has a disk that works", 3, HangingHostAttacks::beside),
+                resetting("hung-ignored-vm", "a VM of the host has the class ignore", 3, cell -> {
+                    cell.h(1).disks.declare(DefaultCell.vmOf(1), DeclaredClass.IGNORE);
+                    cell.run(5_000);
+                    pullCable(cell, 1);
+                    cell.mustKeepVms(RESET_MS, 1);
+                }),
                 new Attack("hung-resync", "a resync stalls one host again and again", HangingHostAttacks::resync),
                 resetting("hung-without-room", "no other host has the memory", 2, cell -> {
                     disks(cell.stage, 2).quirks.add(Quirk.NO_MEMORY);

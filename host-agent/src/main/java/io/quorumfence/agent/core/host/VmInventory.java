@@ -17,7 +17,7 @@ public final class VmInventory implements InventoryView {
 
     private List<VmSeen> vms = List.of();
     private boolean complete;
-    private boolean wasComplete;
+    private boolean areDescribed;
     private boolean scanned;
     private boolean startInFlight;
     private Map<VmId, VmTraits> traits = Map.of();
@@ -32,7 +32,7 @@ public final class VmInventory implements InventoryView {
         VmInventory twin = new VmInventory(lanes, replica);
         twin.vms = vms;
         twin.complete = complete;
-        twin.wasComplete = wasComplete;
+        twin.areDescribed = areDescribed;
         twin.scanned = scanned;
         twin.startInFlight = startInFlight;
         twin.traits = traits;
@@ -52,7 +52,7 @@ public final class VmInventory implements InventoryView {
 
     @Override
     public boolean showsEnds(boolean hookEnforces) {
-        return complete || (scanned && wasComplete && hookEnforces);
+        return complete || (scanned && areDescribed && hookEnforces);
     }
 
     @Override
@@ -101,9 +101,11 @@ public final class VmInventory implements InventoryView {
     }
 
     public void listed(LocalObservation.VmsListed listed) {
+        // A VM that has appeared since libvirt last answered is not described, so its last writes cannot be awaited.
+        areDescribed =
+                listed.complete() || (areDescribed && listed.vms().stream().allMatch(seen -> lists(seen.vm())));
         vms = listed.vms();
         complete = listed.complete();
-        wasComplete |= complete;
         scanned = listed.scanned();
         startInFlight = listed.inFlight();
     }

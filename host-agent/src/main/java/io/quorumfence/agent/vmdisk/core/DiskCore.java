@@ -93,6 +93,11 @@ public final class DiskCore {
         return offers.answer(question, agent.takesVms(), availableMiB, nowNs);
     }
 
+    /** Whether this host may reset itself, because the disks of all its VMs hang. */
+    public boolean considersReset() {
+        return reset.wantsOffers();
+    }
+
     /** Answers a peer that wants to reset itself. */
     public boolean givesTurn(HostId peer, long nowNs) {
         return turns.give(peer, nowNs);

@@ -79,6 +79,13 @@ public final class PendingWrites {
 
     private final Map<Disk, State> disks = new LinkedHashMap<>();
 
+    private boolean doubtsAll;
+
+    /** While the agent's own reads hang, a write may be stuck that neither sign has shown. */
+    public void doubtAll(boolean doubts) {
+        doubtsAll = doubts;
+    }
+
     public void listed(List<RunningVm> vms, long nowNs) {
         Set<Disk> present = new HashSet<>();
         for (RunningVm vm : vms) {
@@ -129,7 +136,7 @@ public final class PendingWrites {
             if (state.vm.pause() != RunningVm.Pause.NONE) {
                 state.clear();
                 state.busyLooks = 0;
-            } else if (!isIdle && nowNs - state.lookedNs >= (isSoon ? SOON_NS : LOOK_NS)) {
+            } else if ((!isIdle || doubtsAll) && nowNs - state.lookedNs >= (isSoon ? SOON_NS : LOOK_NS)) {
                 state.lookedNs = nowNs;
                 due.add(disk);
             }
@@ -158,7 +165,7 @@ public final class PendingWrites {
         if (state.submittedNs != Timing.NEVER) {
             return nowNs - state.submittedNs >= LOOK_NS - SOON_NS ? Step.ASK_QUEUES : Step.NOTHING;
         }
-        if (state.busyLooks >= STEADY) {
+        if (state.busyLooks >= STEADY || doubtsAll) {
             return Step.ASK_QUEUES;
         }
         state.busyLooks = 0;

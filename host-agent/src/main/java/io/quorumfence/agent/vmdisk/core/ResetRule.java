@@ -56,7 +56,7 @@ final class ResetRule {
             return;
         }
         List<VmId> vms = guests.stream().map(guest -> guest.vm.vm()).toList();
-        obstacle = firstOf(guests, guest -> ownObstacle(guest, sight, nowNs));
+        obstacle = firstOf(guests, guest -> ownObstacle(guest, nowNs));
         if (obstacle.isPresent()) {
             forget();
             return;
@@ -92,14 +92,14 @@ final class ResetRule {
                 && written.stream().anyMatch(image -> image.hangs(nowNs));
     }
 
-    private Optional<String> ownObstacle(Guest guest, DiskSight sight, long nowNs) {
+    private Optional<String> ownObstacle(Guest guest, long nowNs) {
         if (!hangs(guest, nowNs)) {
             return Optional.of("not all of its disks hang");
         }
         if (guest.vm.sources().stream().anyMatch(settings::isInMaintenance)) {
             return Optional.of("its storage is in maintenance");
         }
-        return StopRule.obstacle(guest.vm, true).or(() -> StopRule.hostObjection(guest, sight, nowNs));
+        return StopRule.obstacle(guest.vm, true).or(() -> StopRule.oldList(guest, nowNs));
     }
 
     private static Optional<String> lackOfRefuge(Guest guest, DiskSight sight, long nowNs) {

@@ -108,15 +108,15 @@ final class StopRule {
     }
 
     private static Optional<String> objection(Guest guest, DiskSight sight, long nowNs) {
-        return obstacle(guest.vm, false).or(() -> hostObjection(guest, sight, nowNs));
+        return obstacle(guest.vm, false)
+                .or(() -> sight.agent().whyNoStop(guest.vm.vm()))
+                .or(() -> oldList(guest, nowNs));
     }
 
-    static Optional<String> hostObjection(Guest guest, DiskSight sight, long nowNs) {
+    static Optional<String> oldList(Guest guest, long nowNs) {
         // The disk may have been detached since, and the host could not report the VM absent either.
         boolean isListOld = nowNs - guest.listedNs > LISTED_NS;
-        return sight.agent()
-                .whyNoStop(guest.vm.vm())
-                .or(() -> Optional.of("libvirt does not answer").filter(any -> isListOld));
+        return Optional.of("libvirt does not answer").filter(any -> isListOld);
     }
 
     private List<Loss> losses(Guest guest) {

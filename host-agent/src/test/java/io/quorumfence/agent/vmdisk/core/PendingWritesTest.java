@@ -99,6 +99,24 @@ class PendingWritesTest {
     }
 
     @Test
+    void aWriteThatNoSignShowsIsFoundOnceAllDisksAreInDoubt() {
+        isInFlight = true; // since before the agent started
+        isArmed = false;
+        hangs = true;
+        assertThat(pass(120, 5)).isFalse();
+        core.doubtAll(true);
+        pass(15, 5);
+        assertThat(core.summary().isAnyPending()).isTrue();
+    }
+
+    @Test
+    void anIdleGuestHasNoPendingWriteWhenAllDisksAreInDoubt() {
+        hangs = true;
+        core.doubtAll(true);
+        assertThat(pass(120, 0)).isFalse();
+    }
+
+    @Test
     void anIdleGuestCostsOneLookAndIsAwaitedForHalfAMinute() {
         assertThat(core.awaitingWrite(nowNs)).containsExactly(VM);
         hangs = true;

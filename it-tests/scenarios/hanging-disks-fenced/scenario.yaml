@@ -1,0 +1,25 @@
+tier: nightly
+storages: 3
+profile: normal
+recovery: restart
+watchdog-action: "off"
+settings:
+  hook: {mode: enforce}
+  selfFence: {scope: lost-storage, lostAfter: 10s}
+vms: [{name: v1, on: h1}, {name: v2, on: h2}]
+steps:
+  - qf: vm policy v1 --hosts h1,h3
+  - await: {armed: h1, within: 60s}
+  - hang: {host: h1, storage: all}
+  - hang: {host: h1, storage: vm}
+  - await: {alert: {host: h1, code: vm-disk-hangs}, within: 35s}
+  - qf: {say: status, ends: 1, within: 10s, mentions: [qf host fence h1]}
+  - qf: {say: host fence h2 --why test --confirm h2, ends: 3, mentions: [neither its disks nor its libvirt hang]}
+  - hold: {process: {vm: v1, on: h1}, for: 20s}
+  - qf: {say: host fence h1 --why test --confirm h1, mentions: PROVEN}
+  - await: {writing: {vm: v1, on: h3}, within: 45s}
+expect:
+  fenced: h1
+  writers: {v1: [h1, h3], v2: [h2]}
+  writing: {v1: h3, v2: h2}
+  invariants: {I1: ok, I2: ok}
