@@ -112,7 +112,8 @@ public final class SimMain {
                 SimCommands.ShrinkIt.class,
                 SimCommands.AttackIt.class,
                 SimCommands.MutantsIt.class,
-                SimCommands.Profiles.class
+                SimCommands.Profiles.class,
+                TableCommand.class
             })
     static final class Sim implements Callable<Integer> {
         @CommandLine.Mixin

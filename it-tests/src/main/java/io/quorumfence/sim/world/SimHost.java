@@ -370,6 +370,10 @@ public final class SimHost {
         return vms.isRunning(vm) && !freezer.isClosed();
     }
 
+    public boolean isFrozen() {
+        return frozen;
+    }
+
     /** Whether something on it can answer now. */
     boolean responds() {
         return powered && !frozen;
