@@ -159,6 +159,7 @@ final class CloudStackMutants {
                 of("router-awaited-for-ever", "router-never-boots", VM, "nowNs - freedNs < ROUTER_WAIT_NS", "true"),
                 of("failing-router-awaited", "router-fails", VM, "router.failedStarts < ROUTER_TRIES", "true"),
                 of("booting-router-unplaced", "slow-router-full", PACER, "? RETRY_NS : 0", "? RETRY_NS : STUCK_NS"),
+                of("starts-wait-for-list", "slow-lists", PACER, "isRenewing || ", ""),
                 of("comments-go-first", "slow-server", "CommentQueue.java", "AT_ONCE = 4", "AT_ONCE = 400"),
                 of("failed-stop-repeated", "stop-forbidden", LOOP, "no.isOfJob", "false"),
                 of("old-losses-counted", "counted-anew", VMS, "vm.isAwaited() || vm.incarnation >=", "true || 0 >="));

@@ -44,6 +44,7 @@ final class CloudStackLoadAttacks {
                 on("over-threshold", "no VM fits below the threshold", CloudStackLoadAttacks::overThreshold),
                 on("threshold", "half of the VMs fit below the threshold", CloudStackLoadAttacks::threshold),
                 on("slow-server", "90 VMs and 3 routers, at 8 requests a second", CloudStackLoadAttacks::slowServer),
+                on("slow-lists", "the list of all 90 VMs takes 22 s", CloudStackLoadAttacks::slowLists),
                 on("slow-start", "a start waits in the server's queue", CloudStackLoadAttacks::slowStart),
                 on("stop-forbidden", "forced stops are not allowed", CloudStackLoadAttacks::stopForbidden),
                 on("counted-anew", "the host fails a second time", CloudStackLoadAttacks::countedAnew));
@@ -282,6 +283,20 @@ final class CloudStackLoadAttacks {
         s.must(s.sim.requests.size() <= REQUESTS_MAX, s.sim.requests.size() + " requests were sent");
         s.stage.cell.trace.note(s.stage.cell.time.nowNs(), "cloudstack: " + s.sim.requests.size() + " requests");
         return ends(s);
+    }
+
+    private static String slowLists(CloudStackStage s) {
+        s.addVms(89);
+        s.addRouter();
+        s.sim.api.pageSize = 500;
+        s.loseHost();
+        s.within(ALL_MS, () -> ordered(s) > 0, "no start is ordered");
+        s.sim.perVmMs = 250;
+        for (long before = ordered(s); before < 90; before++) {
+            long count = before;
+            s.within(ORDERED_MS, () -> ordered(s) > count, "the starts wait for a long list");
+        }
+        return allComeBack(s);
     }
 
     private static String slowStart(CloudStackStage s) {

@@ -46,6 +46,8 @@ public final class SimCloudStack implements TestCloud.World {
     public long answerMs = 20;
     /** Above 0, the server takes one request at a time and needs this long for each. */
     public long serviceMs;
+    /** What each VM that a request names adds to {@link #answerMs}. */
+    public long perVmMs;
     /** The commands of all coordinators' requests. */
     public final List<String> requests = new ArrayList<>();
     /** Those that expired while they waited for the server. */
@@ -198,7 +200,9 @@ public final class SimCloudStack implements TestCloud.World {
             }
             JsonObject answer =
                     new JsonObject(api.handle(USER, command, parameters).encode());
-            return pause(answerMs + cell.pick(20)).map(answer);
+            long named = parameters.getOrDefault("ids", "").split(",", -1).length;
+            return pause(answerMs + (named > 1 ? named * perVmMs : 0) + cell.pick(20))
+                    .map(answer);
         }
 
         @Override

@@ -104,7 +104,7 @@ public record CloudCapacity(List<HostLoad> hosts, Map<String, Thresholds> thresh
     private String threshold(String cluster, CloudSize size) {
         Thresholds limit = thresholds.getOrDefault(cluster, new Thresholds(1, 1));
         boolean isMemory = belowThresholds(cluster).orElseThrow().memoryBytes() < size.memoryBytes();
-        return "It would take the remaining hosts above "
+        return "A start would take the remaining hosts above "
                 + (isMemory ? MEMORY_THRESHOLD + " (" + limit.memory() : CPU_THRESHOLD + " (" + limit.cpu()) + ").";
     }
 

@@ -31,6 +31,7 @@ final class StartPacer {
     private static final long VALID_NS = SECONDS.toNanos(10);
 
     private static final long RENEW_NS = SECONDS.toNanos(5);
+    private static final long SLOW_READING_NS = SECONDS.toNanos(30);
     private static final long SOON_NS = SECONDS.toNanos(1);
     /** A start that fails on its host chooses another one. That mostly happens within this time. */
     private static final long RETRY_NS = SECONDS.toNanos(10);
@@ -140,7 +141,10 @@ final class StartPacer {
     }
 
     private @Nullable CloudSnapshot usable(List<FollowedVm> down, long nowNs) {
-        return nowNs - snapshotNs < VALID_NS && down.stream().allMatch(vm -> covered.contains(vm.id)) ? snapshot : null;
+        // A server that is busy with our starts can need longer for the next snapshot than this one is valid.
+        boolean isRenewing = reading != null && askedNs - snapshotNs < VALID_NS && nowNs - askedNs < SLOW_READING_NS;
+        boolean isValid = isRenewing || nowNs - snapshotNs < VALID_NS;
+        return isValid && down.stream().allMatch(vm -> covered.contains(vm.id)) ? snapshot : null;
     }
 
     /**
