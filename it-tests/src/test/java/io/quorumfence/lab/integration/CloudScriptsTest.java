@@ -151,7 +151,10 @@ class CloudScriptsTest {
                 Files.createDirectories(root.resolve("etc/cloudstack/agent")).resolve("agent.properties");
         Path links = root.resolve("var/lib/quorumfence-cloudstack/kvm");
         Files.writeString(properties, "guid=1");
-        Files.writeString(stock.resolve("versions.sh"), "stock");
+        Files.writeString(stock.resolve("kvmheartbeat.sh"), "stock");
+        Files.writeString(stock.resolve("../versions.sh"), "one level up");
+        Files.writeString(stock.resolve("../../pingtest.sh"), "two levels up");
+        Files.writeString(stock.resolve("../../versions.sh"), "hidden");
         run("", "cloudstack/qf-cloudstack", "install", "--root", root.toString());
         Files.writeString(stock.resolve("kvmheartbeat.sh"), "upgraded");
         Files.writeString(stock.resolve("added.sh"), "added");
@@ -159,6 +162,8 @@ class CloudScriptsTest {
 
         assertThat(properties).hasContent("guid=1\nkvm.scripts.dir=" + links);
         assertThat(links.resolve("added.sh")).hasContent("added");
+        assertThat(links.resolve("versions.sh")).hasContent("one level up");
+        assertThat(links.resolve("pingtest.sh")).hasContent("two levels up");
         assertThat(recipe.run("", links + "/kvmheartbeat.sh", "-h", "h1", "-r").out())
                 .contains("DEAD");
 
