@@ -14,6 +14,7 @@ import io.quorumfence.coordinator.core.cloudstack.CloudSize;
 import io.quorumfence.coordinator.core.cloudstack.CloudSnapshot;
 import io.quorumfence.coordinator.core.cloudstack.CloudVm;
 import io.quorumfence.coordinator.core.cloudstack.HostMapping;
+import io.quorumfence.coordinator.core.cloudstack.HostTags;
 import io.quorumfence.coordinator.core.cloudstack.StartSeries;
 import io.quorumfence.coordinator.core.cloudstack.VmKind;
 import io.quorumfence.model.VmId;
@@ -23,10 +24,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads what CloudStack can take: before starts, and for the forecast. */
@@ -137,14 +140,43 @@ record CapacityReader(CloudStackCalls calls) {
                     read = read.compose(before -> withGuests(host)).map(loads::add);
                 }
             }
-            return read.compose(all -> thresholds(clusters))
-                    .compose(thresholds -> strictGroups(loads)
-                            .map(groups -> new CloudForecast(
-                                    new CloudCapacity(loads, thresholds),
-                                    pairing.apply(
-                                            loads.stream().map(HostLoad::host).toList()),
-                                    groups)));
+            Future<Map<String, Thresholds>> thresholds = read.compose(all -> thresholds(clusters));
+            Future<Map<String, Affinity>> groups = thresholds.compose(before -> strictGroups(loads));
+            return groups.compose(before -> hostTags(listed, loads))
+                    .map(tags -> new CloudForecast(
+                            new CloudCapacity(loads, thresholds.result()),
+                            pairing.apply(loads.stream().map(HostLoad::host).toList()),
+                            groups.result(),
+                            tags));
         });
+    }
+
+    /** A host whose tag is a rule in JavaScript counts as taking any VM. */
+    private Future<HostTags> hostTags(List<JsonObject> listed, List<HostLoad> hosts) {
+        Map<String, Set<String>> ofHosts = listed.stream()
+                .filter(host -> !host.getBoolean("istagarule", false))
+                .collect(Collectors.toMap(host -> text(host, "id"), CapacityReader::tags));
+        if (ofHosts.values().stream().allMatch(Set::isEmpty)) {
+            return Future.succeededFuture(HostTags.NONE);
+        }
+        Map<String, Set<String>> ofOfferings = new HashMap<>();
+        return Future.all(hosts.stream()
+                        .flatMap(load -> load.host().guests().vms().values().stream())
+                        .map(vm -> calls.rules()
+                                .offering(vm.details().offering(), vm.kind() != VmKind.USER)
+                                .map(found ->
+                                        ofOfferings.put(vm.details().offering(), tags(found.orElse(new JsonObject())))))
+                        .toList())
+                .map(all -> new HostTags(ofOfferings, ofHosts));
+    }
+
+    /** Of a host or an offering. CloudStack's database ignores their case. */
+    private static Set<String> tags(JsonObject entry) {
+        return Stream.of(
+                        entry.getString("hosttags", "").toLowerCase(Locale.ROOT).split(","))
+                .map(String::strip)
+                .filter(tag -> !tag.isEmpty())
+                .collect(Collectors.toSet());
     }
 
     private Future<HostLoad> withGuests(JsonObject host) {

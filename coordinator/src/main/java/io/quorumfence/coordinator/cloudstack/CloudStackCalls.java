@@ -243,6 +243,7 @@ record CloudStackCalls(ManagementApi api, RuleReader rules) {
                         zone.result().way(kind, vm.getString("pooltype", "")),
                         new CloudVm.Details(
                                 vm.getString("jobid", ""),
+                                vm.getString("serviceofferingid", ""),
                                 size.result().orElse(null),
                                 ids(vm, "nic", "networkid"),
                                 ids(vm, "affinitygroup", "id"))));

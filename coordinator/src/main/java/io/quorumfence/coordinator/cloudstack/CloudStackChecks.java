@@ -42,7 +42,8 @@ public final class CloudStackChecks {
     /** What follows if the role lacks a command that neither stops nor starts anything. */
     private static final Map<String, String> WITHOUT = new TreeMap<>(Map.of(
             "listRouters", ", so routers are freed last, and a VM can wait 120 s for one that boots",
-            "listServiceOfferings", ", so each router and system VM is placed alone, which delays other starts",
+            "listServiceOfferings",
+                    ", so each router and system VM is placed alone, and the forecast ignores host tags",
             "listStoragePools", ", so a nearly full host in another cluster of the zone slows the starts down",
             "listAffinityGroups", ", so the forecast ignores affinity groups",
             "listAccounts", ", so only the global value of " + FORCED_STOPS + " is checked"));

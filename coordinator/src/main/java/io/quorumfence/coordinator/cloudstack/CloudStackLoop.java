@@ -95,9 +95,9 @@ public final class CloudStackLoop {
         } else if (command instanceof CloudCommand.ReadSnapshot read) {
             readSnapshot(read);
         } else if (command instanceof Call call) {
-            send(call, call.api().isStop() ? call.stopJob() : "");
+            send(call, call.api().isStop() ? call.stopJob() : "", false);
         } else if (command instanceof CloudCommand.NumberedStart start) {
-            send(start.call(), start.job());
+            send(start.call(), start.job(), start.awaitsRival());
         } else if (command instanceof CloudCommand.Note note) {
             around.record(note.host(), note.vm(), note.text());
         }
@@ -183,20 +183,28 @@ public final class CloudStackLoop {
      * The first line is there even if the coordinator dies during the call. Retries for VMs and their marks would flood
      * the history, so it gets only their new outcomes.
      */
-    private void send(Call call, String job) {
+    private void send(Call call, String job, boolean awaitsRival) {
         if (!call.isVmMark() && !failing.containsKey(call)) {
             around.record(call.host(), call.vm(), "calling " + call.api().command() + ": " + call.why());
         }
         if (call.vm() == null || call.isVmMark()) {
             (call.isVmMark() ? comments.send(call) : calls.send(call)).onComplete(result -> ended(call, result));
         } else {
-            calls.submit(call, job).onComplete(answer -> answered(call, job, answer));
+            calls.submit(call, job).onComplete(answer -> {
+                Future<?> rival =
+                        awaitsRival && isTaken(job, answer) ? calls.api().awaitQueued(job) : Future.succeededFuture();
+                rival.onComplete(over -> answered(call, job, answer));
+            });
         }
+    }
+
+    private static boolean isTaken(String job, AsyncResult<String> answer) {
+        return !job.isEmpty() && answer.cause() instanceof ManagementApi.Refused no && no.isDuplicate();
     }
 
     private void answered(Call call, String job, AsyncResult<String> answer) {
         VmId vm = Objects.requireNonNull(call.vm());
-        boolean isTaken = !job.isEmpty() && answer.cause() instanceof ManagementApi.Refused no && no.isDuplicate();
+        boolean isTaken = isTaken(job, answer);
         if (answer.failed() && !isTaken) {
             ended(call, answer);
             return;

@@ -26,7 +26,7 @@ final class RuleReader {
     private final Map<String, Future<CloudRules>> byZone = new HashMap<>();
     private final Map<String, Future<Optional<Thresholds>>> byCluster = new HashMap<>();
     private final Map<String, Future<Boolean>> zoneWide = new HashMap<>();
-    private final Map<String, Future<Optional<CloudSize>>> byOffering = new HashMap<>();
+    private final Map<String, Future<Optional<JsonObject>>> byOffering = new HashMap<>();
 
     RuleReader(ManagementApi api) {
         this.api = api;
@@ -81,13 +81,18 @@ final class RuleReader {
 
     /** The size of the routers or system VMs with this offering. Empty if CloudStack does not tell. */
     Future<Optional<CloudSize>> systemSize(String offering) {
-        Map<String, String> filter = Map.of("id", offering, "issystem", "true");
+        return offering(offering, true).map(found -> found.flatMap(RuleReader::size));
+    }
+
+    /** Empty if CloudStack does not tell. */
+    Future<Optional<JsonObject>> offering(String id, boolean isSystem) {
+        Map<String, String> filter = Map.of("id", id, "issystem", String.valueOf(isSystem));
         return kept(
                 byOffering,
-                offering,
+                id,
                 () -> ManagementApi.ifRefused(
                         api.list("listServiceOfferings", "serviceoffering", filter)
-                                .map(found -> found.stream().findFirst().flatMap(RuleReader::size)),
+                                .map(found -> found.stream().findFirst()),
                         any -> true,
                         Optional.empty()));
     }

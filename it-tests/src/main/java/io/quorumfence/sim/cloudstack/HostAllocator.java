@@ -57,6 +57,8 @@ public final class HostAllocator {
         return cloud.hosts.values().stream()
                 .filter(host -> host.state.equals("Up") && host.resourceState.equals("Enabled"))
                 .filter(host -> !avoided.contains(host) && hasRoom(vm, host))
+                .filter(host -> vm.hostTag.isEmpty()
+                        || List.of(host.tags.split(",", -1)).contains(vm.hostTag))
                 .filter(host -> isBelowThresholds(vm, host) && suitsGroup(vm, host))
                 .findFirst();
     }

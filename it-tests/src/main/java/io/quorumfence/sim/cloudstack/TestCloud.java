@@ -70,6 +70,8 @@ public final class TestCloud {
         public String resourceState = "Enabled";
         public boolean hostHa;
         public String zone = "zone1";
+        /** Separated by commas. */
+        public String tags = "";
         /** Without overprovisioning. */
         public long memoryMiB = 1_048_576;
 
@@ -110,6 +112,9 @@ public final class TestCloud {
         public long cpuMhz = 500;
         /** Its affinity group, a key of {@link TestCloud#groups}. */
         public @Nullable String group;
+
+        /** The host tag that its offering demands; empty for none. */
+        public String hostTag = "";
 
         private int updated;
 

@@ -111,7 +111,10 @@ public final class TestCloudApi {
             }
             case "listAccounts" -> page("account", Stream.of(JsonObject.of("id", "account1")), query);
             case "listServiceOfferings" ->
-                page("serviceoffering", Stream.of(size(find(cloud.vms, query, "id"))), query);
+                page(
+                        "serviceoffering",
+                        Stream.of(find(cloud.vms, query, "id")).map(vm -> size(vm).put("hosttags", vm.hostTag)),
+                        query);
             case "listStoragePools" ->
                 page("storagepool", Stream.of(JsonObject.of("scope", "ZONE")).filter(any -> hasZoneWideStorage), query);
             case "listAffinityGroups" ->
@@ -270,6 +273,7 @@ public final class TestCloudApi {
             json.put("memorywithoverprovisioning", String.valueOf(cloud.allocator.totalMiB(host) << 20))
                     .put("cpuwithoverprovisioning", String.valueOf(cloud.allocator.totalMhz(host)))
                     .put("memoryallocated", cloud.allocator.allocatedMiB(host) << 20)
+                    .put("hosttags", host.tags)
                     .put("cpuallocatedvalue", cloud.allocator.allocatedMhz(host));
         }
         return withJob(host.state.equals("Up") ? json.put("managementserverid", "id-" + host.server.name()) : json);
@@ -290,7 +294,7 @@ public final class TestCloudApi {
         return JsonObject.of("memory", vm.memoryMiB, "cpunumber", 1, "cpuspeed", vm.cpuMhz);
     }
 
-    /** A network has its router's id. A router or system VM has an offering of its own, with its id. */
+    /** A network has its router's id. Each VM has an offering of its own, with its id. */
     private JsonObject json(Vm vm, Map<String, String> query) {
         JsonObject json = JsonObject.of("id", vm.id, "name", vm.name(), "state", vm.state, "zoneid", "zone1");
         Vm router = vm.type == Type.ROUTER ? vm : vm.router;
@@ -303,9 +307,8 @@ public final class TestCloudApi {
         if (vm.type == Type.USER) {
             json.put("haenable", vm.isHa).put("pooltype", vm.pool);
             json.mergeIn(wants(query, "servoff") ? size(vm) : new JsonObject());
-        } else {
-            json.put("serviceofferingid", vm.id);
         }
+        json.put("serviceofferingid", vm.id);
         if (vm.type == Type.PROXY) {
             json.put("systemvmtype", "consoleproxy");
         }

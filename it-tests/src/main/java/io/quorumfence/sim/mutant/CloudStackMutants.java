@@ -175,6 +175,9 @@ final class CloudStackMutants {
                 of("group-unchecked", "affinity", RACE, "!Collections.disjoint(", "false && Collections.disjoint("),
                 of("starts-unnumbered", "full-rivals", PACER, "if (!needsNumber)", "if (true)"),
                 of("queued-start-unseen", "full-successors", PACER, "StartSeries.isNumbered(stage.job())", "false"),
+                of("unread-capacity-blocks", "full-unread", PACER, "nowNs - failingSinceNs >= UNREAD_NS", "false"),
+                of("unread-starts-race", "full-unread", PACER, "vm.hasRecentStart(nowNs)", "false"),
+                of("unread-rival-ignored", "full-unread", LOOP, "start.awaitsRival()", "false"),
                 of("far-host-counts", "full-neighbour", "CapacityReader.java", "has && wide", "wide"));
     }
 

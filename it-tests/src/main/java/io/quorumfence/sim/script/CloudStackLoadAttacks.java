@@ -40,6 +40,8 @@ final class CloudStackLoadAttacks {
                 on("full-rivals", "three coordinators start different VMs", CloudStackLoadAttacks::rivals),
                 on("full-successors", "coordinators die and requests are late", CloudStackLoadAttacks::successors),
                 on("full-failing-host", "starts fail on the host that they filled", CloudStackLoadAttacks::failing),
+                on("full-last-host", "CloudStack never chooses the full host", CloudStackLoadAttacks::lastHost),
+                on("full-unread", "two coordinators cannot read the capacity", CloudStackLoadAttacks::unread),
                 on("affinity", "two coordinators restart two affinity groups", CloudStackLoadAttacks::affinity),
                 on("over-threshold", "no VM fits below the threshold", CloudStackLoadAttacks::overThreshold),
                 on("threshold", "half of the VMs fit below the threshold", CloudStackLoadAttacks::threshold),
@@ -218,6 +220,36 @@ final class CloudStackLoadAttacks {
         s.stage.run(20_000);
         s.stage.h(2).vms.isQemuBroken = false;
         return allComeBack(s);
+    }
+
+    /** The worst case: the host keeps its room for two, so 90 VMs start two at a time. */
+    private static String lastHost(CloudStackStage s) {
+        s.addVms(89);
+        leaveRoom(s, 5, 2_560);
+        s.loseHost();
+        s.allRunWithin(3 * ALL_MS, s.vms);
+        return ends(s);
+    }
+
+    /** Two VMs fail at first, so the coordinators' queues differ. */
+    private static String unread(CloudStackStage s) {
+        s.addVms(11);
+        s.vms.subList(0, 2).forEach(vm -> vm.fault = "not yet");
+        leaveRoom(s, 2, 1_500);
+        s.sim.brokenDetails = "capacity";
+        s.sim.startCoordinator(false);
+        s.sim.beforeCommand = command -> s.sim.answerMs = 20 + s.stage.cell.pick(300);
+        s.loseHost();
+        s.stage.run(25_000);
+        mustShow(s, s.vm, Phase.RESTARTING, "free capacity cannot be read");
+        s.sim.after(20_000, () -> s.vms.forEach(vm -> vm.fault = ""));
+        s.within(2 * ALL_MS, () -> starting(s) > 1 || s.vms.stream().allMatch(s::runs), "the VMs stay down");
+        s.must(starting(s) <= 1, "two VMs start at once");
+        return ends(s);
+    }
+
+    private static long starting(CloudStackStage s) {
+        return s.vms.stream().filter(vm -> vm.state.equals("Starting")).count();
     }
 
     private static String affinity(CloudStackStage s) {

@@ -48,6 +48,8 @@ public final class SimCloudStack implements TestCloud.World {
     public long serviceMs;
     /** What each VM that a request names adds to {@link #answerMs}. */
     public long perVmMs;
+    /** The requests with these details lose their connection. */
+    public String brokenDetails = "";
     /** The commands of all coordinators' requests. */
     public final List<String> requests = new ArrayList<>();
     /** Those that expired while they waited for the server. */
@@ -188,7 +190,7 @@ public final class SimCloudStack implements TestCloud.World {
             if (command.equals("listVirtualMachines") && parameters.containsKey("id")) {
                 beforeVmReading.run();
             }
-            if (isDown) {
+            if (isDown || brokenDetails.equals(parameters.get("details"))) {
                 return pause(1).compose(now -> Future.failedFuture("connection refused"));
             }
             long delayMs = transitMs.applyAsLong(command);

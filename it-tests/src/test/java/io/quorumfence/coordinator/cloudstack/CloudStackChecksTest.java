@@ -92,6 +92,19 @@ class CloudStackChecksTest {
         return said;
     }
 
+    @Test
+    void theForecastFollowsHostTags() throws IOException {
+        server.with(() -> {
+            TestCloud.Host first = server.cloud.addHost("kvm1", "192.0.2.1");
+            first.tags = "gpu,ssd";
+            server.cloud.addHost("h2", "192.0.2.2").tags = "ssd";
+            server.cloud.addVm(new UUID(1, 1).toString(), first).hostTag = "gpu";
+            server.cloud.addVm(new UUID(1, 2).toString(), first).hostTag = "ssd";
+            return first;
+        });
+        assertThat(check().out()).contains("1 of its 2 HA VMs would stay down", "host tags of its offering: gpu.");
+    }
+
     /** h2 has room for all four VMs of h1, but only for two below the threshold. */
     @Test
     void theCheckThePlanAndTheStatusForecastAThreshold() throws IOException {

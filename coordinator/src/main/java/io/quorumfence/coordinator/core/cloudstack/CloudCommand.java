@@ -37,8 +37,12 @@ public sealed interface CloudCommand {
         }
     }
 
-    /** A start that takes effect only if CloudStack has no job with this id yet. */
-    record NumberedStart(Call call, String job) implements CloudCommand {}
+    /**
+     * A start that takes effect only if CloudStack has no job with this id yet.
+     *
+     * @param awaitsRival if there is such a job, the answer is handed over only when that job has ended
+     */
+    record NumberedStart(Call call, String job, boolean awaitsRival) implements CloudCommand {}
 
     /**
      * A call that changes something in CloudStack.

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Tells whether CloudStack would take the VMs of a host that fails now. Pure. */
@@ -22,6 +23,7 @@ public final class CloudForecast {
     private final CloudCapacity capacity;
     private final HostMapping mapping;
     private final Map<String, Affinity> groups;
+    private final HostTags tags;
 
     /** The types of affinity group that can keep a VM from starting. */
     public enum Affinity {
@@ -38,7 +40,8 @@ public final class CloudForecast {
     public record Restart(VmId vm, CloudVm cloud, @Nullable String destination, String problem) {}
 
     /** @param capacity its hosts carry their VMs */
-    public CloudForecast(CloudCapacity capacity, HostMapping mapping, Map<String, Affinity> groups) {
+    public CloudForecast(CloudCapacity capacity, HostMapping mapping, Map<String, Affinity> groups, HostTags tags) {
+        this.tags = tags;
         this.capacity = capacity;
         this.mapping = mapping;
         this.groups = Map.copyOf(groups);
@@ -60,7 +63,10 @@ public final class CloudForecast {
                 .toList()) {
             CloudVm vm = entry.getValue();
             CloudSize size = Objects.requireNonNullElse(vm.details().size(), ASSUMED);
-            Optional<HostLoad> target = left.candidates(size).stream()
+            List<HostLoad> tagged = left.candidates(size).stream()
+                    .filter(load -> tags.allow(vm, load.host()))
+                    .toList();
+            Optional<HostLoad> target = tagged.stream()
                     .filter(load -> vm.isHa() && suits(vm, load, hostsByGroup))
                     .max(Comparator.comparingLong(load -> load.free().memoryBytes()));
             if (target.isPresent()) {
@@ -70,7 +76,12 @@ public final class CloudForecast {
                 String name = mapping.withId(host.id()).map(HostId::value).orElse(host.name());
                 restarts.add(new Restart(entry.getKey(), vm, name, ""));
             } else {
-                String problem = left.shortage(size).orElse("Its affinity group allows no host that has room.");
+                String problem = left.shortage(size)
+                        .orElse(
+                                tagged.isEmpty()
+                                        ? "No host with room has the host tags of its offering: "
+                                                + String.join(", ", new TreeSet<>(tags.demandedBy(vm))) + "."
+                                        : "Its affinity group allows no host that has room.");
                 restarts.add(new Restart(entry.getKey(), vm, null, vm.isHa() ? problem : ""));
             }
         }

@@ -43,7 +43,7 @@ public record CloudVm(
             String host,
             boolean hasJob,
             CloudRules.Way way) {
-        this(state, isHa, events, name, kind, host, hasJob, way, new Details("", null, Set.of(), Set.of()));
+        this(state, isHa, events, name, kind, host, hasJob, way, new Details("", "", null, Set.of(), Set.of()));
     }
 
     /**
@@ -53,7 +53,8 @@ public record CloudVm(
      * @param size null if it cannot be read
      * @param groups its affinity groups
      */
-    public record Details(String job, @Nullable CloudSize size, Set<String> networks, Set<String> groups) {
+    public record Details(
+            String job, String offering, @Nullable CloudSize size, Set<String> networks, Set<String> groups) {
         public Details {
             networks = Set.copyOf(networks);
             groups = Set.copyOf(groups);

@@ -312,6 +312,11 @@ final class FollowedVm {
         return Optional.ofNullable(start).filter(call -> nowNs - startReadNs < FRESH_NS);
     }
 
+    /** Our start is pending, and not for so long that it must be stuck or past its placement. */
+    boolean hasRecentStart(long nowNs) {
+        return isStartOrdered && nowNs - startReadNs < 2 * BLOCKED_NS;
+    }
+
     void startOrdered() {
         start = null;
         isStartOrdered = true;

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * coordinator sends number n only if it knows all starts below n, from its snapshot or because it sent them itself. If
  * CloudStack has that number already, the coordinator takes a new snapshot. This needs no lease and no clock, so a
  * successor continues at once.
+ *
+ * <p>If snapshots keep failing, the VMs start one at a time: number n follows only when the job below it has ended.
  */
 final class StartPacer {
     /** Owners start VMs too, so an old snapshot misses their allocations. */
@@ -37,6 +39,9 @@ final class StartPacer {
     private static final long RETRY_NS = SECONDS.toNanos(10);
     /** A start that CloudStack has not placed for this long no longer holds others back. */
     private static final long STUCK_NS = MINUTES.toNanos(5);
+
+    /** Snapshots may fail for this long before the VMs start without one. */
+    private static final long UNREAD_NS = SECONDS.toNanos(30);
 
     private static final long UNANSWERED = Long.MAX_VALUE;
 
@@ -61,6 +66,8 @@ final class StartPacer {
     private long snapshotNs;
     private long readNs = Long.MIN_VALUE / 2;
     private String failure = "";
+    private long failingSinceNs;
+    private boolean isOneByOne;
 
     /**
      * Who may start now.
@@ -104,6 +111,7 @@ final class StartPacer {
 
     void unread(String why, long nowNs) {
         reading = null;
+        failingSinceNs = failure.isEmpty() ? askedNs : failingSinceNs;
         failure = why;
         readNs = nowNs;
     }
@@ -154,12 +162,11 @@ final class StartPacer {
      */
     Admission admit(List<FollowedVm> waiting, List<FollowedVm> down, long nowNs) {
         CloudSnapshot known = usable(down, nowNs);
-        Map<VmId, String> held = new LinkedHashMap<>();
+        isOneByOne = known == null && !failure.isEmpty() && nowNs - failingSinceNs >= UNREAD_NS;
         if (known == null) {
-            String why = failure.isEmpty() ? "" : "CloudStack's free capacity cannot be read: " + failure;
-            waiting.forEach(vm -> held.put(vm.id, why));
-            return new Admission(List.of(), held);
+            return withoutSnapshot(waiting, down, nowNs);
         }
+        Map<VmId, String> held = new LinkedHashMap<>();
         Map<VmId, CloudVm> unplaced = new TreeMap<>(known.vms());
         unplaced.entrySet().removeIf(vm -> !isUnplaced(vm.getKey(), vm.getValue()));
         List<FollowedVm> admitted = new ArrayList<>();
@@ -183,6 +190,16 @@ final class StartPacer {
         return new Admission(admitted, held);
     }
 
+    private Admission withoutSnapshot(List<FollowedVm> waiting, List<FollowedVm> down, long nowNs) {
+        int room = isOneByOne && down.stream().noneMatch(vm -> vm.hasRecentStart(nowNs)) ? 1 : 0;
+        String why = failure.isEmpty()
+                ? ""
+                : "The VMs start one at a time, because CloudStack's free capacity cannot be read: " + failure;
+        Map<VmId, String> held = new LinkedHashMap<>();
+        waiting.stream().skip(room).forEach(vm -> held.put(vm.id, why));
+        return new Admission(waiting.subList(0, room), held);
+    }
+
     /** Whether a start of the VM may still choose a host, or have an allocation that the snapshot misses. */
     private boolean isUnplaced(VmId id, CloudVm listed) {
         Stage stage = stages.get(id);
@@ -203,7 +220,7 @@ final class StartPacer {
 
     /** The command for an admitted start. Empty while it must wait for the answer to the previous number. */
     Optional<CloudCommand> order(FollowedVm vm, Call start) {
-        boolean needsNumber = !isSafeBesideAll(vm, Objects.requireNonNull(snapshot));
+        boolean needsNumber = isOneByOne || !isSafeBesideAll(vm, Objects.requireNonNull(snapshot));
         if (needsNumber && sending != null) {
             return Optional.empty();
         }
@@ -211,7 +228,7 @@ final class StartPacer {
         if (!needsNumber) {
             return Optional.of(start);
         }
-        sending = new NumberedStart(start, series.job(next));
+        sending = new NumberedStart(start, series.job(next), isOneByOne);
         return Optional.of(sending);
     }
 

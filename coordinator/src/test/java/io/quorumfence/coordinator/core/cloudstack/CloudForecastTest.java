@@ -24,7 +24,7 @@ class CloudForecastTest {
     private Map<String, Thresholds> thresholds = Map.of();
 
     private static CloudVm vm(long gib, long mhz, boolean isHa, String... groups) {
-        CloudVm.Details details = new CloudVm.Details("", new CloudSize(gib << 30, mhz), Set.of(), Set.of(groups));
+        CloudVm.Details details = new CloudVm.Details("", "", new CloudSize(gib << 30, mhz), Set.of(), Set.of(groups));
         return new CloudVm("Running", isHa, List.of(), "", VmKind.USER, "", false, CloudRules.Way.DIRECT, details);
     }
 
@@ -48,7 +48,7 @@ class CloudForecastTest {
         HostMapping mapping = new HostMapping(
                 List.of(new HostId("h1")), (id, name) -> id.value().equals(name), listed);
         Map<String, Affinity> groups = Map.of("apart", Affinity.APART, "together", Affinity.TOGETHER);
-        List<Restart> restarts = new CloudForecast(new CloudCapacity(hosts, thresholds), mapping, groups)
+        List<Restart> restarts = new CloudForecast(new CloudCapacity(hosts, thresholds), mapping, groups, HostTags.NONE)
                 .without(new HostId("h1"))
                 .orElseThrow();
         return restarts.stream()
