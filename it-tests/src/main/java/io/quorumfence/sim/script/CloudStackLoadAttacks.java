@@ -44,7 +44,7 @@ final class CloudStackLoadAttacks {
                 on("full-unread", "two coordinators cannot read the capacity", CloudStackLoadAttacks::unread),
                 on("affinity", "two coordinators restart two affinity groups", CloudStackLoadAttacks::affinity),
                 on("over-threshold", "no VM fits below the threshold", CloudStackLoadAttacks::overThreshold),
-                on("threshold", "half of the VMs fit below the threshold", CloudStackLoadAttacks::threshold),
+                on("threshold", "three of eight VMs fit below the threshold", CloudStackLoadAttacks::threshold),
                 on("slow-server", "90 VMs and 3 routers, at 8 requests a second", CloudStackLoadAttacks::slowServer),
                 on("slow-lists", "the list of all 90 VMs takes 22 s", CloudStackLoadAttacks::slowLists),
                 on("slow-start", "a start waits in the server's queue", CloudStackLoadAttacks::slowStart),
@@ -268,7 +268,7 @@ final class CloudStackLoadAttacks {
     }
 
     private static String threshold(CloudStackStage s) {
-        return staysBelowThreshold(s, 9_400, 4);
+        return staysBelowThreshold(s, 9_600, 5);
     }
 
     /** Each host has 12 GiB. */
@@ -306,7 +306,7 @@ final class CloudStackLoadAttacks {
         s.loseHost();
         s.sim.serviceMs = 125;
         s.sim.requests.clear();
-        s.within(GOAL_MS, () -> s.calls().contains("reconnectHost"), "the disconnection waits behind comments");
+        s.within(GOAL_MS, () -> s.calls().contains("stopRouter"), "the routers wait behind comments");
         s.within(ALL_MS, () -> routers.stream().allMatch(vm -> !s.host.equals(vm.host)), "routers are not freed");
         s.within(15_000, () -> Collections.frequency(s.calls(), "startRouter") == 3, "routers start late");
         s.allRunWithin(2 * ALL_MS, s.vms);
@@ -353,9 +353,12 @@ final class CloudStackLoadAttacks {
         s.addVms(2);
         s.loseHost();
         allComeBack(s);
-        s.addVms(3);
+        String later = s.addVms(3).get(0).name();
         s.loseHost();
-        s.stage.run(2_000);
+        s.within(
+                ALL_MS,
+                () -> s.sim.outlooks.get().stream().anyMatch(vm -> vm.name().equals(later)),
+                "no VM is shown");
         s.must(s.sim.outlooks.get().size() == 3, "shown: " + s.sim.outlooks.get());
         return s.stage.verdict();
     }

@@ -366,6 +366,7 @@ final class CloudStackRestartAttacks {
         s.loseHost();
         s.within(GOAL_MS, () -> s.calls().contains(STOP), "no VM is stopped");
         s.sim.api.queueMs = 1;
+        s.sim.cloud.keepBusy(s.vm, 10_000);
         s.user(DECLARE, s.host.id);
         s.allRunWithin(ALL_MS, s.vms);
         return s.hostReturnsAs("Degraded");

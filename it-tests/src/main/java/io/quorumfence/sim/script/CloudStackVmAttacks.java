@@ -136,7 +136,9 @@ final class CloudStackVmAttacks {
         s.stage.run(20_000);
         s.stage.must(s.vm.state.equals("Stopped"), "SCRIPT", "CloudStack has restarted the VM");
         s.sim.startCoordinator(false);
-        s.sim.beforeVmReading = () -> s.stage.cell.faults.cut(0, s.stage.cell.faults.gates(), 1, 1);
+        // The first reading leads to a snapshot of the capacity, and that to the start.
+        s.sim.beforeVmReading =
+                () -> s.sim.beforeVmReading = () -> s.stage.cell.faults.cut(0, s.stage.cell.faults.gates(), 1, 1);
         return neverStarts(s);
     }
 
