@@ -16,5 +16,6 @@ steps:
   - confirm-dead: h1
   - await: {writing: {vm: v1, on: h2}, within: 45s}
 expect:
-  writers: {v1: [h2, h1, h2]}
+  writers: {v1: [h2, h1]}
+  writing: {v1: h2}
   invariants: {I1: ok}
