@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What each row has cost in each layout. Its text form is {@value #RESULTS}, which names only the entries with harm. */
+/** What each row has cost in each layout. Its text form, {@value #RESULTS}, names only the entries with harm. */
 public final class FaultTable {
     static final String RESULTS = "bench/fault-table.txt";
 
