@@ -16,7 +16,7 @@ VARIABLES
     query,    \* S, by peer: the status query that is under way
     state,    \* by peer: "joined", "off", "booted" (its agent runs and has not joined)
     gone,     \* record: the peer's last incarnation is proven gone
-    seen,     \* by peer: age of its last acknowledgement, at most its agent's uptime; of its proof, once it is gone
+    seen,     \* by peer: age of its last acknowledgement, at most its agent's uptime; a lower bound, once it is gone
     bound,    \* by peer: it has promised to stop acknowledging S
     proven
 
@@ -85,9 +85,9 @@ HostJoined(p) == /\ Becomes(p, {"booted"}, "joined") /\ gone' = [gone EXCEPT ![p
 PromiseMade(p) == /\ state[p] = "joined" /\ bound' = [bound EXCEPT ![p] = TRUE]
                   /\ UNCHANGED <<renewed, covered, query, state, gone, seen, proven>>
 
-(* Rule 2: a dead peer may have acknowledged S until its proof. *)
+(* Rule 2: a dead peer may have acknowledged S until its proof, or until its device first reported it off. *)
 PeerProven(c, p) == /\ state[c] = "joined" /\ state[p] = "off" /\ ~gone[p]
-                    /\ gone' = [gone EXCEPT ![p] = TRUE] /\ seen' = [seen EXCEPT ![p] = 0]
+                    /\ gone' = [gone EXCEPT ![p] = TRUE] /\ \E age \in 0..seen[p] : seen' = [seen EXCEPT ![p] = age]
                     /\ UNCHANGED <<renewed, covered, query, state, bound, proven>>
 
 (* Every other peer has promised or is gone, so the promises block under every epoch. *)

@@ -4,6 +4,7 @@ import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.DeviceMemory;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -26,9 +27,6 @@ import java.util.TreeSet;
  * Both are kept on the local disk.
  */
 final class DeviceTrust {
-    /** How long a device may report a running host as off after it has restarted. */
-    static final long SETTLE_NS = 30_000 * Timing.MILLI;
-
     /** How many suspicion times after an answer a sign of the host still belongs to it. */
     private static final int SOON = 5;
 
@@ -97,7 +95,7 @@ final class DeviceTrust {
 
     private void noteOff(HostId host, long nowNs) {
         Long sinceNs = backNs.computeIfPresent(host, (any, before) -> Math.min(before, nowNs));
-        if (sinceNs == null || nowNs - sinceNs >= SETTLE_NS) {
+        if (sinceNs == null || nowNs - sinceNs >= settleNs()) {
             backNs.remove(host);
             steadyOffNs.put(host, nowNs);
         }
@@ -186,6 +184,11 @@ final class DeviceTrust {
                         .isPresent());
     }
 
+    /** How long a doubtful off must last: as long as it can without being slower than the watchdog's proof. */
+    long settleNs() {
+        return TakeoverTime.ns(s.config) - s.timing.suspectNs();
+    }
+
     /** How long after a first off the host may still have power, or its writes may land. */
     long statusGapNs(HostId host) {
         return s.config.ladder().of(host).exactStatus() ? s.timing.flightNs() : s.timing.powerFlightNs();
@@ -245,7 +248,7 @@ final class DeviceTrust {
         return trusted.contains(host) && !isWrong(host);
     }
 
-    /** Whether they failed to answer, and have since neither reported on, nor off for {@link #SETTLE_NS}. */
+    /** Whether they failed to answer, and have since neither reported on, nor off for {@link #settleNs}. */
     boolean mayHaveRestarted(HostId host) {
         return backNs.containsKey(host);
     }

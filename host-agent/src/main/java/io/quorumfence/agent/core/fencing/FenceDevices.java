@@ -246,7 +246,7 @@ final class FenceDevices {
         Optional<OffRow> before = row(host, look.life());
         long firstNs = before.map(OffRow::firstNs).orElse(nowNs);
         long spanNs = look.askedNs() - firstNs;
-        boolean awaitsHold = !asksOnce && spanNs < DeviceTrust.SETTLE_NS && leases.isOnHold(host, look.life(), nowNs);
+        boolean awaitsHold = !asksOnce && spanNs < trust.settleNs() && leases.isOnHold(host, look.life(), nowNs);
         boolean isSettled = !awaitsHold && !trust.mayHaveRestarted(host);
         long askedNs = before.map(OffRow::askedNs).orElse(look.askedNs());
         return new OffRow(look.life(), askedNs, firstNs, nowNs, spanNs, isSettled, evidence);
@@ -268,6 +268,13 @@ final class FenceDevices {
         return row(host, life).filter(OffRow::isSettled).stream()
                 .mapToLong(OffRow::firstNs)
                 .findFirst();
+    }
+
+    /** For an incarnation that was proven by power: from when it acknowledged no peer, if this host knows. */
+    OptionalLong endedNs(HostId host, Incarnation life) {
+        return asksOnce || !reportsOff(host, life)
+                ? OptionalLong.empty()
+                : OptionalLong.of(offSince(host, life).orElseThrow() + trust.statusGapNs(host));
     }
 
     /** Whether a trusted device has reported this incarnation off, and nothing has contradicted it. */

@@ -43,7 +43,7 @@ final class Ladder {
         this.known = known;
         this.work = work;
         this.promises = promises;
-        time = new TimeMethod(s, work, promises, known.deadlines, known.probes);
+        time = new TimeMethod(s, work, promises, known);
         ssh = new SshMethod(s, work, time, known.sshForPeers, new SiblingRound(s, work, promises, known.vetted));
         intent = new OwnIntent(s, work);
         power = new PowerMethod(s, work, known, intent);

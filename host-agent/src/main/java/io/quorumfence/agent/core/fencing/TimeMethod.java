@@ -30,16 +30,18 @@ final class TimeMethod {
     private final Promises promises;
     private final WatchdogDeadlines deadlines;
     private final SshProbes probes;
+    private final FenceDevices devices;
 
     /** SSH found a VM alive past the deadline: the watchdog has failed, and time proves nothing for this claim. */
     private boolean outlived;
 
-    TimeMethod(FencingContext s, FenceWork work, Promises promises, WatchdogDeadlines deadlines, SshProbes probes) {
-        this.probes = probes;
+    TimeMethod(FencingContext s, FenceWork work, Promises promises, FencingState known) {
+        probes = known.probes;
+        devices = known.devices;
         this.s = s;
         this.work = work;
         this.promises = promises;
-        this.deadlines = deadlines;
+        deadlines = known.deadlines;
     }
 
     void copyFrom(TimeMethod from) {
@@ -164,6 +166,17 @@ final class TimeMethod {
         FirstSeen ended = s.replica.endedSeen(dead);
         boolean same = ended != null && record.isJoined(dead, ended.life());
         FirstSeen seen = same ? ended : s.replica.goneSeen(dead);
-        return seen == null ? Long.MAX_VALUE / 4 : seen.sinceNs();
+        return seen == null ? Long.MAX_VALUE / 4 : Math.min(seen.sinceNs(), switchedOffNs(record, dead));
+    }
+
+    /** During a hold, a proof by power comes long after the device has first reported the host off. */
+    private long switchedOffNs(CellRecord record, HostId dead) {
+        return record.host(dead)
+                .flatMap(entry -> record.standingClaimOn(dead, entry.incarnation()))
+                .filter(claim -> claim.proof()
+                        .filter(proof -> proof.rung() == Rung.POWER)
+                        .isPresent())
+                .map(claim -> devices.endedNs(dead, claim.incarnation()).orElse(Long.MAX_VALUE))
+                .orElse(Long.MAX_VALUE);
     }
 }

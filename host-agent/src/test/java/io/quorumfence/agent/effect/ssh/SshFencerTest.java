@@ -117,7 +117,8 @@ class SshFencerTest {
     void mapsWhatTheCommandSays(String what, SshVerdict verdict, String why, String script) throws Exception {
         commandTimeout = what.endsWith("hangs") ? SHORT : LONG;
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1"))) {
-            sshd.forceScript(filledIn(script));
+            // Like the real helper, it takes the request before it ends.
+            sshd.forceScript("read -r request; " + filledIn(script));
             long startNs = CLOCK.nowNs();
             SshFinished result = fence(sshd.target("127.0.0.1"), LIFE);
             assertThat(result.verdict()).isEqualTo(verdict);
