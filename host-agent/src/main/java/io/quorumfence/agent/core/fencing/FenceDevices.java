@@ -285,7 +285,9 @@ final class FenceDevices {
     Map<HostId, Long> reportedOff() {
         Map<HostId, Long> since = new HashMap<>();
         rows.forEach((host, row) -> {
-            if (signs.life(host).filter(life -> reportsOff(host, life)).isPresent()) {
+            // Marking OSDs down proves nothing, so it does not wait for a doubtful off to settle.
+            if (trust.isBelieved(host)
+                    && signs.life(host).flatMap(life -> row(host, life)).isPresent()) {
                 since.put(host, row.firstNs());
             }
         });
