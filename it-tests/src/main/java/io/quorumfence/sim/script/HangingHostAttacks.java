@@ -92,6 +92,8 @@ final class HangingHostAttacks {
                 }),
                 resetting("hung-beside-healthy", "another VM has a disk that works", 3, HangingHostAttacks::beside),
                 resetting("hung-ignored-vm", "a VM of the host has the class ignore", 3, cell -> {
+                    cell.stage.cell.gated = false;
+                    cell.h(1).adopt(DefaultCell.vmOf(10)); // keeps the host armed
                     cell.h(1).disks.declare(DefaultCell.vmOf(1), DeclaredClass.IGNORE);
                     cell.run(5_000);
                     pullCable(cell, 1);
