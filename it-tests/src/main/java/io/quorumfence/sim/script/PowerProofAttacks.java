@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 final class PowerProofAttacks {
     /** From the power loss until the VM runs again. */
     private static final long FAST_MS = 4_500;
-    /** On hold, the device has to report off for 30 s, and is asked every 3 s. */
-    private static final long ON_HOLD_MS = FAST_MS + 33_000;
+    /** On hold, the device has to report off for 21 s, and is asked every 3 s. */
+    private static final long ON_HOLD_MS = FAST_MS + 24_000;
 
     private PowerProofAttacks() {}
 
@@ -110,7 +110,7 @@ final class PowerProofAttacks {
         stage.cell.power.silent.clear();
         stage.must(stage.await(ON_HOLD_MS + 20_000, () -> stage.isClaimed(1)), "I7", "h1 is not claimed");
         stage.cell.power.silent.add(cell.h(1).id);
-        cell.run(40_000);
+        cell.run(50_000); // the rest of the gap, and the timeout of the second status
         stage.must(!stage.isProven(1), "I5", "one status has let another method pass the hold");
         stage.must(!stage.isClaimed(1), "I7", "the claim outlasts the report of the BMC");
     }
