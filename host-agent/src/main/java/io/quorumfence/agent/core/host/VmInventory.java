@@ -9,6 +9,8 @@ import io.quorumfence.model.VmTraits;
 import io.quorumfence.model.observation.LocalObservation;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The VMs on this host, as they were last listed and described. */
 public final class VmInventory implements InventoryView {
@@ -17,6 +19,7 @@ public final class VmInventory implements InventoryView {
 
     private List<VmSeen> vms = List.of();
     private boolean complete;
+    private List<VmSeen> lastComplete = List.of();
     private boolean areDescribed;
     private boolean scanned;
     private boolean startInFlight;
@@ -32,6 +35,7 @@ public final class VmInventory implements InventoryView {
         VmInventory twin = new VmInventory(lanes, replica);
         twin.vms = vms;
         twin.complete = complete;
+        twin.lastComplete = lastComplete;
         twin.areDescribed = areDescribed;
         twin.scanned = scanned;
         twin.startInFlight = startInFlight;
@@ -101,13 +105,17 @@ public final class VmInventory implements InventoryView {
     }
 
     public void listed(LocalObservation.VmsListed listed) {
+        lastComplete = listed.complete() ? listed.vms() : lastComplete;
         // A VM that has appeared since libvirt last answered is not described, so its last writes cannot be awaited.
-        areDescribed =
-                listed.complete() || (areDescribed && listed.vms().stream().allMatch(seen -> lists(seen.vm())));
+        areDescribed = listed.complete() || (areDescribed && ids(lastComplete).containsAll(ids(listed.vms())));
         vms = listed.vms();
         complete = listed.complete();
         scanned = listed.scanned();
         startInFlight = listed.inFlight();
+    }
+
+    private static Set<VmId> ids(List<VmSeen> vms) {
+        return vms.stream().map(VmSeen::vm).collect(Collectors.toSet());
     }
 
     public void described(LocalObservation.VmsDescribed described) {

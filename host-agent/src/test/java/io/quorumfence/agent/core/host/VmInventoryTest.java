@@ -24,6 +24,7 @@ class VmInventoryTest {
     @Test
     void theProcessTableShowsTheEndOfAVmThatLibvirtHasListed() {
         list(true, 1, 2);
+        list(false); // a scan that was cut short
         list(false, 1);
         assertThat(inventory.showsEnds(true)).isTrue();
         assertThat(inventory.showsEnds(false)).isFalse();
