@@ -1117,6 +1117,18 @@ components:
         priority: {type: integer, minimum: -1000, maximum: 1000}
         hosts: {type: array, items: {type: string}, description: Allowed hosts; empty for any}
         apart: {type: array, items: {type: string}, description: Keep-apart groups}
+        together:
+          type: array
+          maxItems: 64
+          items: {type: string}
+          description: Keep-together groups. The VMs of a group restart and move as one
+        spread:
+          type: array
+          maxItems: 64
+          items: {type: string}
+          description: Groups whose VMs share a host only if one would otherwise stay down or block a drain
+        prefer: {type: array, maxItems: 64, items: {type: string}, description: "The hosts to try first, in order"}
+        maintenance: {type: string, enum: [migrate, restart, stop], description: What a drain does with the VM}
         maxRestarts: {type: integer, minimum: 0, maximum: 1000}
         acceptRisk:
           type: boolean

@@ -1,6 +1,5 @@
 package io.quorumfence.coordinator.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.model.HostId;
@@ -9,6 +8,7 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Dependencies;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PolicyBody(
         @Nullable List<String> hosts,
+        @Nullable List<String> prefer,
         @Nullable List<String> after,
         @Nullable Boolean reset) {
     /** Fields that the body leaves out keep their values. */
@@ -32,16 +33,25 @@ record PolicyBody(
             uuids(given.after, vm, catalog.dependencies()).forEach(resolved.putArray("after")::add);
         }
         if (given.hosts != null) {
-            ArrayNode allowed = resolved.putArray("hosts");
-            for (HostId host : names.hosts("hosts", given.hosts)) {
-                if (!members.contains(host)) {
-                    throw new BadBody("field 'hosts' names " + host + ", which is not one of " + members);
-                }
-                allowed.add(host.value());
-            }
+            members("hosts", given.hosts, names, members).forEach(resolved.putArray("hosts")::add);
         }
-        VmPolicy before = catalog.operatorPolicy(vm).map(Catalog.Policy::policy).orElse(VmPolicy.UNSET);
+        if (given.prefer != null) {
+            members("prefer", given.prefer, names, members).forEach(resolved.putArray("prefer")::add);
+        }
+        VmPolicy before = catalog.setByOperators(vm);
         return Bodies.bind(resolved, VmPolicy.class).over(Boolean.TRUE.equals(given.reset) ? VmPolicy.UNSET : before);
+    }
+
+    private static List<String> members(String field, List<String> words, Names names, Set<HostId> members)
+            throws BadBody {
+        List<String> hosts = new ArrayList<>();
+        for (HostId host : names.hosts(field, words)) {
+            if (!members.contains(host)) {
+                throw new BadBody("field '" + field + "' names " + host + ", which is not one of " + members);
+            }
+            hosts.add(host.value());
+        }
+        return hosts;
     }
 
     /** UUIDs are stored, so that the order survives a rename. */

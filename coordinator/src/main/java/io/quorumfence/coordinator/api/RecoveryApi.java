@@ -199,12 +199,10 @@ public final class RecoveryApi {
 
     private void setPolicy(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
         VmId vm = vm(request, loop);
-        Optional<Catalog.Policy> before = loop.planner().catalog().operatorPolicy(vm);
         VmPolicy policy = PolicyBody.apply(
                 Bodies.tree(request), vm, loop.planner().catalog(), Names.of(request, gate), view.hosts());
-        Catalog.Policy next = before.orElse(new Catalog.Policy(vm, 0, VmPolicy.UNSET))
-                .replacedBy(policy, after(before.map(Catalog.Policy::revision)));
-        answer(request, loop.edit(new Edit(List.of(next), List.of(), List.of())), () -> policy(vm, loop));
+        List<Catalog.Policy> rows = loop.planner().catalog().policyRows(vm, policy, System.currentTimeMillis());
+        answer(request, loop.edit(new Edit(rows, List.of(), List.of())), () -> policy(vm, loop));
     }
 
     private void retry(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
@@ -265,10 +263,7 @@ public final class RecoveryApi {
 
     private static Receipts.VmWithPolicy policy(VmId vm, RecoveryLoop loop) {
         Catalog catalog = loop.planner().catalog();
-        VmPolicy policy = catalog.vm(vm)
-                .map(catalog::policy)
-                .or(() -> catalog.operatorPolicy(vm).map(Catalog.Policy::policy))
-                .orElse(VmPolicy.UNSET);
+        VmPolicy policy = catalog.vm(vm).map(catalog::policy).orElseGet(() -> catalog.setByOperators(vm));
         return new Receipts.VmWithPolicy(vm.toString(), PlannedVms.policy(policy, catalog));
     }
 

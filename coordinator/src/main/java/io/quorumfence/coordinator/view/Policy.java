@@ -1,8 +1,9 @@
 package io.quorumfence.coordinator.view;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The recovery policy that is in force for a VM. */
+/** The recovery policy that is in force for a VM. The last four fields are null from an older coordinator. */
 public record Policy(
         boolean restart,
         int priority,
@@ -13,4 +14,36 @@ public record Policy(
         List<String> after,
         String afterTimeout,
         String ready,
-        String resetAfter) {}
+        String resetAfter,
+        @Nullable List<String> together,
+        @Nullable List<String> spread,
+        @Nullable List<String> prefer,
+        @Nullable String maintenance) {
+    public Policy(
+            boolean restart,
+            int priority,
+            List<String> hosts,
+            List<String> apart,
+            int maxRestarts,
+            boolean acceptRisk,
+            List<String> after,
+            String afterTimeout,
+            String ready,
+            String resetAfter) {
+        this(
+                restart,
+                priority,
+                hosts,
+                apart,
+                maxRestarts,
+                acceptRisk,
+                after,
+                afterTimeout,
+                ready,
+                resetAfter,
+                null,
+                null,
+                null,
+                null);
+    }
+}

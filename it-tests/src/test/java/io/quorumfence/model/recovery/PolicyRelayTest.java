@@ -20,19 +20,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** An operator's policy on its way through two real agents of release 0.4, on loopback. */
 @Extended
 class PolicyRelayTest {
-    private static final AddedPolicyField ADDED = new AddedPolicyField("colour");
+    private static final VmPolicy ADDED = VmPolicy.ofPlacement(
+            List.of("shop"), List.of("web", "dns"), List.of(new HostId("h2"), new HostId("h1")), "stop");
     private static final VmId VM = new VmId(new UUID(1, 1));
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /** Sets every component of {@link VmPolicy}. One that 0.4 does not know must be stored as an added field. */
     private static final VmPolicy FULL = new VmPolicy(
-            false, 7, List.of(new HostId("h1")), List.of("db"), 2, true, List.of("dns"), "1m", "agent", "5m");
+                    false, 7, List.of(new HostId("h1")), List.of("db"), 2, true, List.of("dns"), "1m", "agent", "5m")
+            .over(ADDED);
 
     @Test
     void anAddedFieldSurvivesTheRelayAndAnEditByTheOldRelease() throws Exception {
@@ -47,30 +48,30 @@ class PolicyRelayTest {
             cell.awaitJoined();
             assertThat(report(cell, "h1").supported()).isEqualTo(Capability.Release.V0_4.capabilities());
 
-            Catalog relayed =
-                    relay(cell, new Catalog.Policy(VM, 1, FULL), ADDED.row(VM, 1, List.of("dark red", "blue")));
-            assertThat(relayed.operatorPolicy(VM).orElseThrow().policy()).isEqualTo(FULL);
-            assertThat(ADDED.in(relayed, VM)).contains(List.of("dark red", "blue"));
+            Catalog relayed = relay(cell, new Catalog().policyRows(VM, FULL, 1));
+            assertThat(relayed.setByOperators(VM)).isEqualTo(FULL);
 
-            relayed = relay(cell, relayed.operatorPolicy(VM).orElseThrow().replacedBy(VmPolicy.UNSET, 2));
-            assertThat(ADDED.in(relayed, VM)).contains(List.of("dark red", "blue"));
-            assertThat(ADDED.in(relay(cell, ADDED.row(VM, 3, null)), VM)).isEmpty();
+            relayed =
+                    relay(cell, List.of(relayed.operatorPolicy(VM).orElseThrow().replacedBy(VmPolicy.UNSET, 2)));
+            assertThat(relayed.setByOperators(VM)).isEqualTo(ADDED);
+            assertThat(relay(cell, relayed.policyRows(VM, VmPolicy.UNSET, 3)).setByOperators(VM))
+                    .isEqualTo(VmPolicy.UNSET);
         }
     }
 
     /** Gives the rows to h1 alone, and returns the catalog of h2 once that has them. */
-    private static Catalog relay(LiveCell cell, Catalog.Policy... rows) {
+    private static Catalog relay(LiveCell cell, List<Catalog.Policy> rows) {
         call(
                 cell,
                 "h1",
                 RecoveryCalls.EDIT,
-                new RecoveryCalls.Edit(List.of(rows), List.of(), List.of()),
+                new RecoveryCalls.Edit(rows, List.of(), List.of()),
                 RecoveryCalls.Receipt.class);
         Catalog catalog = new Catalog();
         LiveCell.await(
                 () -> {
                     catalog.merge(report(cell, "h2").feed().changes());
-                    return Stream.of(rows)
+                    return rows.stream()
                             .allMatch(row -> catalog.operatorPolicy(row.vm())
                                     .filter(kept -> kept.revision() == row.revision())
                                     .isPresent());

@@ -32,6 +32,7 @@ public final class Catalog {
     private final Table<HostId, Progress> omitted = progress();
     private final Table<HostId, Spread> spread =
             new Table<>(Spread::host, (Spread one, Spread other) -> one.merged(other));
+    private final PoliciesInForce inForce = new PoliciesInForce(policies::find);
     private List<VmEntry> starts = List.of();
     private long sequence;
     private List<VmEntry> wanted = List.of();
@@ -372,14 +373,33 @@ public final class Catalog {
         return wanted;
     }
 
+    /** All that operators have set for the VM. */
+    public VmPolicy setByOperators(VmId vm) {
+        return inForce.ofOperators(vm);
+    }
+
+    /**
+     * The rows of an edit that replaces {@link #setByOperators}.
+     *
+     * @param revision a row gets a higher one if it has reached this one already
+     */
+    public List<Policy> policyRows(VmId vm, VmPolicy next, long revision) {
+        return inForce.edit(vm, next, revision);
+    }
+
+    /** The policy of the VM's metadata. */
+    public static VmPolicy declaredPolicy(VmEntry entry) {
+        return AddedPolicyField.declaredBy(entry);
+    }
+
+    /** The VM's own row, which lacks the fields that release 0.4 does not know. */
     public Optional<Policy> operatorPolicy(VmId vm) {
         return policies.find(vm);
     }
 
     /** The operator's policy over that of the VM's metadata. */
     public VmPolicy policy(VmEntry entry) {
-        VmPolicy declared = entry.profile().policy();
-        return policies.find(entry.vm()).map(set -> set.policy().over(declared)).orElse(declared);
+        return inForce.of(entry, policies.changedAt);
     }
 
     /** Whether nothing in the catalog keeps the VM from a restart on this host. */

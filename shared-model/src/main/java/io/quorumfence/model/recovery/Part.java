@@ -111,9 +111,13 @@ public record Part(String need, Use use, List<String> ids) {
         return key.substring(0, Math.max(0, key.lastIndexOf('#')));
     }
 
-    /** Whether it states a port, an amount of memory or CPU features, which a host does not look up by name. */
+    /** Whether it states a port, an amount of memory, CPU features or a policy, which no host looks up by name. */
     public boolean isRequirement() {
-        return Port.isPort(this) || HugePages.isAmount(this) || GuestCpu.isFeatures(this);
+        return Port.isPort(this)
+                || HugePages.isAmount(this)
+                || GuestCpu.isFeatures(this)
+                || Balloon.isSize(this)
+                || AddedPolicyField.isValue(this);
     }
 
     /** Whether nothing can show that another host has the same one. */

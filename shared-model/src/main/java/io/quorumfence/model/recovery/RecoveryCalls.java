@@ -120,6 +120,7 @@ public final class RecoveryCalls {
      * @param shutdown null unless the host shuts down
      * @param migration null from an older agent, which does not supervise its migrations
      * @param hugePages null from an older agent
+     * @param usage null from an older agent, and before the first measurement
      */
     public record Survey(
             List<Finding> findings,
@@ -129,7 +130,20 @@ public final class RecoveryCalls {
             @Nullable List<Obstacle> obstacles,
             @Nullable Shutdown shutdown,
             @Nullable MigrationReport migration,
-            @Nullable HugePages hugePages) {
+            @Nullable HugePages hugePages,
+            @Nullable HostUsage usage) {
+        public Survey(
+                List<Finding> findings,
+                List<String> shutOff,
+                @Nullable Vitals vitals,
+                @Nullable Boolean direct,
+                @Nullable List<Obstacle> obstacles,
+                @Nullable Shutdown shutdown,
+                @Nullable MigrationReport migration,
+                @Nullable HugePages hugePages) {
+            this(findings, shutOff, vitals, direct, obstacles, shutdown, migration, hugePages, null);
+        }
+
         public Survey(
                 List<Finding> findings,
                 List<String> shutOff,
@@ -173,15 +187,19 @@ public final class RecoveryCalls {
         }
 
         public Survey with(List<Obstacle> found) {
-            return new Survey(findings, shutOff, vitals, direct, found, shutdown, migration, hugePages);
+            return new Survey(findings, shutOff, vitals, direct, found, shutdown, migration, hugePages, usage);
         }
 
         public Survey with(MigrationReport report) {
-            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, report, hugePages);
+            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, report, hugePages, usage);
         }
 
         public Survey with(HugePages pools) {
-            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, migration, pools);
+            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, migration, pools, usage);
+        }
+
+        public Survey with(HostUsage measured) {
+            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, migration, hugePages, measured);
         }
     }
 

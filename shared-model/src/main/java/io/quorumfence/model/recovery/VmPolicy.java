@@ -3,6 +3,7 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.DurationParser;
 import io.quorumfence.model.HostId;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param afterTimeout how long it waits for them, such as {@code 5m}
  * @param ready when the VM counts as ready: {@code agent} once its guest agent answers, or a time after its start
  * @param resetAfter how long its guest must hang to be reset, or {@code off}
+ * @param together keep-together groups: the VMs of one group restart and move as one
+ * @param spread groups whose VMs share a host only if one would otherwise stay down or block a drain
+ * @param prefer the hosts to try first, in order
+ * @param maintenance the {@link Maintenance#word} of what a drain does with the VM
  */
 public record VmPolicy(
         @PolicyOption(help = "whether it is restarted") @Nullable
@@ -58,7 +63,21 @@ public record VmPolicy(
                 label = "TIME|off",
                 help = "reset it when its guest agent is silent and it does no I/O for this long")
         @Nullable
-        String resetAfter) {
+        String resetAfter,
+
+        @PolicyOption(label = "GROUP", help = "keep-together groups; '' for none") @Nullable
+        List<String> together,
+
+        @PolicyOption(label = "GROUP", help = "groups that are kept apart where possible; '' for none") @Nullable
+        List<String> spread,
+
+        @PolicyOption(label = "HOST", help = "hosts to try first, in order; '' for none") @Nullable
+        List<HostId> prefer,
+
+        @PolicyOption(label = "migrate|restart|stop", help = "what a drain does with it") @Nullable
+        String maintenance) {
+    private static final Pattern GROUP = Pattern.compile("[^,\\s\\p{Cntrl}]{1,64}");
+
     public static final VmPolicy UNSET = new VmPolicy(null, null, null, null, null);
 
     private static final int LIMIT = 1_000;
@@ -74,6 +93,30 @@ public record VmPolicy(
     /** The only spelling that older agents and coordinators can read. */
     private static final Pattern STORED_TIME = Pattern.compile("\\d{1,6}[smh]");
 
+    /** What a drain does with a VM. */
+    public enum Maintenance {
+        MIGRATE,
+        /** Shuts it down and starts it on another host. */
+        RESTART,
+        /** Shuts it down, and starts it again when its host resumes. */
+        STOP;
+
+        private final String word = name().toLowerCase(Locale.ROOT);
+
+        public String word() {
+            return word;
+        }
+
+        private static Maintenance named(String text) {
+            for (Maintenance choice : values()) {
+                if (choice.word.equalsIgnoreCase(text.strip())) {
+                    return choice;
+                }
+            }
+            throw new IllegalArgumentException("maintenance must be migrate, restart or stop");
+        }
+    }
+
     public VmPolicy {
         if (priority != null && (priority < -LIMIT || priority > LIMIT)) {
             throw new IllegalArgumentException("priority must be from -1000 to 1000, not " + priority);
@@ -81,11 +124,8 @@ public record VmPolicy(
         if (maxRestarts != null && (maxRestarts < 0 || maxRestarts > LIMIT)) {
             throw new IllegalArgumentException("maxRestarts must be from 0 to 1000, not " + maxRestarts);
         }
-        if (apart != null && !apart.stream().allMatch(group -> group.matches("[^,\\s\\p{Cntrl}]{1,64}"))) {
-            throw new IllegalArgumentException("apart: a group name has 1 to 64 characters and no blank or comma");
-        }
         hosts = hosts == null ? null : List.copyOf(hosts);
-        apart = apart == null ? null : List.copyOf(apart);
+        apart = groups("apart", apart);
         if (after != null
                 && (after.size() > AFTER_MAX || !after.stream().allMatch(vm -> vm.matches("\\P{Cntrl}{1,255}")))) {
             throw new IllegalArgumentException("after takes at most 64 names or UUIDs of VMs");
@@ -94,6 +134,39 @@ public record VmPolicy(
         afterTimeout = time("afterTimeout", afterTimeout, null, 1);
         ready = time("ready", ready, AGENT, 0);
         resetAfter = time("resetAfter", resetAfter, OFF, RESET_MIN_S);
+        together = distinct("together", groups("together", together));
+        spread = distinct("spread", groups("spread", spread));
+        prefer = distinct("prefer", prefer);
+        maintenance =
+                maintenance == null ? null : Maintenance.named(maintenance).word();
+    }
+
+    public VmPolicy(
+            @Nullable Boolean restart,
+            @Nullable Integer priority,
+            @Nullable List<HostId> hosts,
+            @Nullable List<String> apart,
+            @Nullable Integer maxRestarts,
+            @Nullable Boolean acceptRisk,
+            @Nullable List<String> after,
+            @Nullable String afterTimeout,
+            @Nullable String ready,
+            @Nullable String resetAfter) {
+        this(
+                restart,
+                priority,
+                hosts,
+                apart,
+                maxRestarts,
+                acceptRisk,
+                after,
+                afterTimeout,
+                ready,
+                resetAfter,
+                null,
+                null,
+                null,
+                null);
     }
 
     public VmPolicy(
@@ -124,6 +197,16 @@ public record VmPolicy(
         return new VmPolicy(null, null, null, null, null, null, after, afterTimeout, ready, resetAfter);
     }
 
+    /** A policy that sets only these rules of placement. */
+    public static VmPolicy ofPlacement(
+            @Nullable List<String> together,
+            @Nullable List<String> spread,
+            @Nullable List<HostId> prefer,
+            @Nullable String maintenance) {
+        return new VmPolicy(
+                null, null, null, null, null, null, null, null, null, null, together, spread, prefer, maintenance);
+    }
+
     /** This policy, with its unset fields taken from the other one. */
     public VmPolicy over(VmPolicy base) {
         return new VmPolicy(
@@ -136,7 +219,24 @@ public record VmPolicy(
                 after == null ? base.after : after,
                 afterTimeout == null ? base.afterTimeout : afterTimeout,
                 ready == null ? base.ready : ready,
-                resetAfter == null ? base.resetAfter : resetAfter);
+                resetAfter == null ? base.resetAfter : resetAfter,
+                together == null ? base.together : together,
+                spread == null ? base.spread : spread,
+                prefer == null ? base.prefer : prefer,
+                maintenance == null ? base.maintenance : maintenance);
+    }
+
+    /** The fields that release 0.4 knows, and therefore passes on. */
+    public VmPolicy withoutAddedFields() {
+        return new VmPolicy(
+                restart, priority, hosts, apart, maxRestarts, acceptRisk, after, afterTimeout, ready, resetAfter);
+    }
+
+    /** The other fields of a VM's metadata, in a form that release 0.4 passes on with the VM's entry. */
+    public List<Part> addedFieldsAsParts() {
+        return AddedPolicyField.ALL.stream()
+                .flatMap(field -> field.part(this).stream())
+                .toList();
     }
 
     /** The fields that the first release of recovery knows. */
@@ -144,7 +244,7 @@ public record VmPolicy(
         return new VmPolicy(restart, priority, hosts, apart, maxRestarts);
     }
 
-    /** The other fields. */
+    /** The other fields that release 0.4 knows. */
     VmPolicy newerFields() {
         return new VmPolicy(null, null, null, null, null, acceptRisk, after, afterTimeout, ready, resetAfter);
     }
@@ -163,6 +263,22 @@ public record VmPolicy(
 
     public List<String> apartOrDefault() {
         return apart == null ? List.of() : apart;
+    }
+
+    public List<String> togetherOrDefault() {
+        return together == null ? List.of() : together;
+    }
+
+    public List<String> spreadOrDefault() {
+        return spread == null ? List.of() : spread;
+    }
+
+    public List<HostId> preferOrDefault() {
+        return prefer == null ? List.of() : prefer;
+    }
+
+    public Maintenance maintenanceOrDefault() {
+        return maintenance == null ? Maintenance.MIGRATE : Maintenance.named(maintenance);
     }
 
     public boolean acceptRiskOrDefault() {
@@ -208,6 +324,21 @@ public record VmPolicy(
 
     public long resetAfterNs() {
         return resetsHungGuest() ? nanos(resetAfterOrDefault()) : Long.MAX_VALUE;
+    }
+
+    private static @Nullable List<String> groups(String field, @Nullable List<String> names) {
+        if (names != null && !names.stream().allMatch(GROUP.asMatchPredicate())) {
+            throw new IllegalArgumentException(field + ": a group name has 1 to 64 characters and no blank or comma");
+        }
+        return names == null ? null : List.copyOf(names);
+    }
+
+    /** The limit is that of {@code after}, in which an {@link AddedPolicyField} is stored. */
+    private static <T> @Nullable List<T> distinct(String field, @Nullable List<T> names) {
+        if (names != null && names.size() > AFTER_MAX) {
+            throw new IllegalArgumentException(field + " takes at most 64 names");
+        }
+        return names == null ? null : List.copyOf(new LinkedHashSet<>(names));
     }
 
     /** The usual spelling of a time, or of the word that may stand in its place. A bare number means seconds. */

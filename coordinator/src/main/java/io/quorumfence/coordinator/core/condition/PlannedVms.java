@@ -92,6 +92,10 @@ public final class PlannedVms {
                         .toList(),
                 policy.afterTimeoutOrDefault(),
                 policy.readyOrDefault(),
-                policy.resetAfterOrDefault());
+                policy.resetAfterOrDefault(),
+                policy.togetherOrDefault(),
+                policy.spreadOrDefault(),
+                policy.preferOrDefault().stream().map(HostId::value).toList(),
+                policy.maintenanceOrDefault().word());
     }
 }

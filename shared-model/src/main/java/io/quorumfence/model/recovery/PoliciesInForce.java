@@ -1,0 +1,80 @@
+package io.quorumfence.model.recovery;
+
+import io.quorumfence.model.VmId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Joins a catalog's policy rows and a VM's metadata into one policy, and splits a policy into rows. Not thread-safe. */
+final class PoliciesInForce {
+    private record Joined(VmEntry entry, long rowsChangedAt, VmPolicy policy) {}
+
+    private final Function<VmId, Optional<Catalog.Policy>> rows;
+    /** The planner asks for every VM's policy many times in a step. */
+    private final Map<VmId, Joined> joined = new HashMap<>();
+    /** In the order of {@link AddedPolicyField#ALL}. Each id costs a digest. */
+    private final Map<VmId, List<VmId>> rowIds = new HashMap<>();
+
+    PoliciesInForce(Function<VmId, Optional<Catalog.Policy>> rows) {
+        this.rows = rows;
+    }
+
+    /** @param rowsChangedAt rises with each change of a row; 0 while there is none */
+    @SuppressWarnings("ReferenceEquality") // Comparing two entries costs more than joining again.
+    VmPolicy of(VmEntry entry, long rowsChangedAt) {
+        Joined known = joined.get(entry.vm());
+        if (known == null || known.entry != entry || known.rowsChangedAt != rowsChangedAt) {
+            VmPolicy set = rowsChangedAt == 0
+                    ? VmPolicy.UNSET
+                    : ofOperators(entry.vm(), rowIds.computeIfAbsent(entry.vm(), PoliciesInForce::rowIds));
+            VmPolicy declared = AddedPolicyField.declaredBy(entry);
+            known = new Joined(entry, rowsChangedAt, set.equals(VmPolicy.UNSET) ? declared : set.over(declared));
+            joined.put(entry.vm(), known);
+        }
+        return known.policy;
+    }
+
+    VmPolicy ofOperators(VmId vm) {
+        return ofOperators(vm, rowIds(vm));
+    }
+
+    private VmPolicy ofOperators(VmId vm, List<VmId> ids) {
+        VmPolicy policy = rows.apply(vm).map(Catalog.Policy::policy).orElse(VmPolicy.UNSET);
+        for (int i = 0; i < ids.size(); i++) {
+            Optional<Catalog.Policy> row = rows.apply(ids.get(i));
+            if (row.isPresent()) {
+                policy = AddedPolicyField.ALL
+                        .get(i)
+                        .read(row.get().policy().after())
+                        .over(policy);
+            }
+        }
+        return policy;
+    }
+
+    /** An added field that keeps its value gets no row, so that a concurrent edit of it survives. */
+    List<Catalog.Policy> edit(VmId vm, VmPolicy next, long revision) {
+        Catalog.Policy main = stored(vm);
+        List<Catalog.Policy> edit = new ArrayList<>();
+        edit.add(main.replacedBy(next.withoutAddedFields(), Math.max(revision, main.revision() + 1)));
+        for (AddedPolicyField field : AddedPolicyField.ALL) {
+            Catalog.Policy before = stored(field.rowId(vm));
+            if (!Objects.equals(before.policy().after(), field.words(next))) {
+                edit.add(field.row(vm, Math.max(revision, before.revision() + 1), next));
+            }
+        }
+        return List.copyOf(edit);
+    }
+
+    private Catalog.Policy stored(VmId id) {
+        return rows.apply(id).orElse(new Catalog.Policy(id, 0, VmPolicy.UNSET));
+    }
+
+    private static List<VmId> rowIds(VmId vm) {
+        return AddedPolicyField.ALL.stream().map(field -> field.rowId(vm)).toList();
+    }
+}
