@@ -1,9 +1,11 @@
 package io.quorumfence.coordinator.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The recovery policy that is in force for a VM. The last four fields are null from an older coordinator. */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Policy(
         boolean restart,
         int priority,

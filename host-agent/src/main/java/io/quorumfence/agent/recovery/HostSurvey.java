@@ -9,13 +9,16 @@ import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.agent.recovery.host.MemoryReading;
 import io.quorumfence.agent.recovery.host.StartCheck;
+import io.quorumfence.agent.recovery.host.UsageMeter;
 import io.quorumfence.model.recovery.GuestCpu;
+import io.quorumfence.model.recovery.HostUsage;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,7 @@ import org.slf4j.LoggerFactory;
 /** Keeps looking for the parts of the cell's VMs on this host, and reports what the host can take. */
 final class HostSurvey {
     private static final Logger LOG = LoggerFactory.getLogger(HostSurvey.class);
+    private static final long MEASURE_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long PROBE_PER_NEED_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** What a host's CPU can run changes only with its packages. */
@@ -84,6 +88,9 @@ final class HostSurvey {
     private Set<String> probed = Set.of();
     private volatile Demand demand = Demand.of(List.of());
     private long probedNs;
+    private final UsageMeter meter = new UsageMeter(Path.of("/"));
+    private volatile Optional<HostUsage> usage = Optional.empty();
+    private long measuredNs = System.nanoTime() - MEASURE_NS;
 
     HostSurvey(Host host) {
         this.host = host;
@@ -101,6 +108,14 @@ final class HostSurvey {
         obstacles = Obstacles.find(vms, scan, demand.hasFixedPorts ? Listeners.read() : List.of(), host.bootId());
         Set<String> needs = demand.needs;
         long nowNs = System.nanoTime();
+        if (nowNs - measuredNs >= MEASURE_NS) {
+            measuredNs = nowNs;
+            usage = meter.measure(
+                    vms.stream()
+                            .filter(vm -> scan.active().containsKey(vm.vm()))
+                            .toList(),
+                    nowNs);
+        }
         boolean isDue = nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS;
         demand.hidden.forEach((kind, hidden) -> {
             if ((isDue || !located.containsAll(hidden)) && locating.add(kind)) {
@@ -155,13 +170,15 @@ final class HostSurvey {
             String trouble = scanTrouble.isEmpty() && !core.isAnswering(System.nanoTime())
                     ? "gets no answer from libvirt"
                     : scanTrouble;
+            RecoveryCalls.Survey survey =
+                    core.survey(findings, System.nanoTime()).with(obstacles).with(now.hugePages());
             return new RecoveryCalls.Capacity(
                     host.forced().isShuttingDown() || core.shutdown().hasBegun() ? "is shutting down" : trouble,
                     now.totalMiB(),
                     now.availableMiB(),
                     missing,
                     core.mover().underWay(),
-                    core.survey(findings, System.nanoTime()).with(obstacles).with(now.hugePages()));
+                    usage.filter(current -> trouble.isEmpty()).map(survey::with).orElse(survey));
         });
     }
 

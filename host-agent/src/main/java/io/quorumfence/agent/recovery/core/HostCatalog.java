@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.core;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Balloon;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Catalog.Change;
@@ -192,7 +193,7 @@ public final class HostCatalog {
                 && sent != null
                 && now.hold() == null
                 && before.stored().equals(now.stored())
-                && before.parts().equals(now.parts())
+                && Balloon.without(before).parts().equals(Balloon.without(now).parts())
                 && sent.extrasOrNone()
                         .firmware()
                         .equals(definition.extrasOrNone().firmware());

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.model.recovery.Balloon;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -16,7 +17,7 @@ import java.util.Optional;
 final class Reruns {
     private Reruns() {}
 
-    /** What decides how and where a VM starts, without its run, its host and that host's CPU features. */
+    /** What decides how and where a VM starts, without its run, its balloon, its host and that host's CPU features. */
     private record Essence(
             Definition definition,
             String stored,
@@ -44,9 +45,10 @@ final class Reruns {
             return Optional.empty();
         }
         return Optional.of(new Essence(
-                definition.with(definition.extrasOrNone().sent()),
+                BalloonMoves.withoutSize(definition)
+                        .with(definition.extrasOrNone().sent()),
                 machine.stored(),
-                machine.parts().stream()
+                Balloon.without(machine).parts().stream()
                         .filter(part -> !GuestCpu.isFeatures(part))
                         .toList(),
                 machine.leftovers(),

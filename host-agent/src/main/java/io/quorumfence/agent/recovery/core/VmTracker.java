@@ -31,6 +31,7 @@ final class VmTracker {
     private final HostId self;
     private final UUID bootId;
     private final HostCatalog catalog;
+    private final BalloonMoves balloons;
     private final Map<VmId, Long> runningSinceNs = new HashMap<>();
     private final Map<VmId, Long> missingSinceNs = new HashMap<>();
     /** When the extras that came with a VM were applied. */
@@ -46,6 +47,7 @@ final class VmTracker {
         this.self = self;
         this.bootId = bootId;
         this.catalog = catalog;
+        balloons = new BalloonMoves(catalog);
     }
 
     boolean runsHere(VmEntry entry) {
@@ -76,6 +78,7 @@ final class VmTracker {
         states.forEach((vm, state) -> ended(scan, vm, state, out));
         missingSinceNs.keySet().retainAll(scan.ended().keySet());
         runningSinceNs.keySet().retainAll(scan.active().keySet());
+        balloons.retain(scan.active().keySet());
         restoredNs.keySet().retainAll(scan.active().keySet());
         restarted.removeIf(vm -> !scan.active().containsKey(vm) && !jobs.hasOvertaken(vm, scan));
         return states;
@@ -191,7 +194,10 @@ final class VmTracker {
         } else if (!definition.equals(known.definition())
                 || !profile.equals(entry.profile())
                 || !machine.equals(entry.machine())) {
-            catalog.publishEdit(entry.described(profile, machine), definition);
+            VmEntry edited = entry.described(profile, machine);
+            if (!balloons.take(known, edited, definition, nowNs)) {
+                catalog.publishEdit(edited, definition);
+            }
         }
         if (nowNs - runningSinceNs.computeIfAbsent(vm, id -> nowNs) >= STABLE_NS && entry.crashes() > 0) {
             catalog.count(entry, VmEntry::cleared);

@@ -10,6 +10,7 @@ import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.wire.Sha256;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +39,8 @@ final class DomainReader {
             List<Part> firmware,
             VmProfile profile,
             String job,
-            List<RbdLock> locks) {}
+            List<RbdLock> locks,
+            Optional<BalloonXml> balloon) {}
 
     private final FirmwareState firmware;
     private @Nullable Parsed parsed;
@@ -46,6 +48,7 @@ final class DomainReader {
     private String persistent = "";
     private String variables = "";
     private boolean autostart;
+    private Optional<Long> usedMiB = Optional.empty();
     private Set<String> backupFiles = Set.of();
 
     DomainReader(FileSeal seal) {
@@ -106,9 +109,17 @@ final class DomainReader {
         Texts texts = isActive
                 ? new Texts(domain.getXMLDesc(0), liveXml(domain), persistent, Snapshots.names(domain))
                 : new Texts(persistent, persistent, persistent, Snapshots.names(domain));
-        if (parsed != null && parsed.texts.equals(texts)) {
-            return;
+        Parsed known = parsed != null && parsed.texts.equals(texts) ? parsed : parse(domain, texts, mounts);
+        parsed = known;
+        if (known.balloon.filter(BalloonXml::isUnconfirmed).isPresent()) {
+            // A process that has just been killed has no size, and libvirt may still list it.
+            usedMiB = QemuProcess.of(known.profile.name())
+                    .map(QemuProcess::usedMiB)
+                    .or(() -> usedMiB);
         }
+    }
+
+    private Parsed parse(Domain domain, Texts texts, Mounts mounts) throws LibvirtException, IOException {
         DomainDefinition running = DomainDefinition.parse(texts.running);
         String start = DomainXml.withStoredCpuMode(texts.started, persistent);
         DomainDefinition started = DomainDefinition.parse(start);
@@ -117,10 +128,14 @@ final class DomainReader {
         if (!written(disks).equals(written(DiskXml.parts(started)))) {
             throw new IOException("its disks changed while it was read");
         }
-        List<Part> parts = Stream.concat(disks.stream(), DeviceXml.parts(started.xml(), running.xml()).stream())
+        List<Part> parts = Stream.of(
+                        disks,
+                        DeviceXml.parts(started.xml(), running.xml()),
+                        DomainXml.policyParts(started, persistent))
+                .flatMap(List::stream)
                 .distinct()
                 .toList();
-        parsed = new Parsed(
+        return new Parsed(
                 texts,
                 start,
                 Snapshots.read(domain, texts.history),
@@ -128,7 +143,8 @@ final class DomainReader {
                 FirmwareState.places(running),
                 DomainXml.profile(started, persistent, parts, mounts),
                 DiskXml.blockJob(running),
-                RbdLock.of(running));
+                RbdLock.of(running),
+                BalloonXml.of(running, persistent));
     }
 
     List<RbdLock> locks() {
@@ -141,10 +157,13 @@ final class DomainReader {
             FirmwareState.Reading state = firmware.read(known.firmware, identities, isActive);
             Definition.Extras extras = new Definition.Extras(
                     autostart, state.files(), known.history.snapshots(), known.history.checkpoints(), false);
+            List<Part> parts = new ArrayList<>(known.parts);
+            parts.addAll(state.parts());
+            known.balloon.ifPresent(balloon -> parts.add(balloon.part(usedMiB)));
             return new Description(
                     new Definition(known.start, known.texts.persistent, isPaused, extras),
                     known.profile,
-                    Stream.concat(known.parts.stream(), state.parts().stream()).toList(),
+                    List.copyOf(parts),
                     stored.map(Stored::digest).orElse(""),
                     known.job,
                     backupFiles);

@@ -34,10 +34,7 @@ final class DomainXml {
     static VmProfile profile(DomainDefinition live, String persistent, List<Part> parts, Mounts mounts)
             throws IOException {
         List<String> warnings = new ArrayList<>();
-        VmPolicy policy = policy(live, warnings);
-        if (!persistent.isEmpty()) {
-            policy = policy.over(policy(DomainDefinition.parse(persistent), warnings));
-        }
+        VmPolicy policy = policy(live, persistent, warnings).withoutAddedFields();
         parts.stream()
                 .filter(part -> part.use().writesDisk() && part.need().startsWith(Part.PATH))
                 .map(part -> mounts.of(part.need().substring(Part.PATH.length())))
@@ -138,6 +135,18 @@ final class DomainXml {
     static Stream<Element> emulatedTpms(Element domain) {
         return Xml.all(domain, "devices", "tpm", "backend")
                 .filter(backend -> backend.getAttribute("type").equals("emulator"));
+    }
+
+    /** The fields of the metadata's policy that the {@link #profile} cannot carry past older agents. */
+    static List<Part> policyParts(DomainDefinition live, String persistent) throws IOException {
+        return policy(live, persistent, new ArrayList<>()).addedFieldsAsParts();
+    }
+
+    private static VmPolicy policy(DomainDefinition live, String persistent, List<String> warnings) throws IOException {
+        VmPolicy policy = policy(live, warnings);
+        return persistent.contains(PolicyMetadata.NAMESPACE)
+                ? policy.over(policy(DomainDefinition.parse(persistent), warnings))
+                : policy;
     }
 
     private static VmPolicy policy(DomainDefinition domain, List<String> warnings) {

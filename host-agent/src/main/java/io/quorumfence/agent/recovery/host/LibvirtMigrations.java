@@ -6,19 +6,12 @@ import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.libvirt.Domain;
 
 /** Follows and steers migrations over connections of its own, because the call that migrates occupies its thread. */
 final class LibvirtMigrations implements MigrationAccess {
-    private static final Path PIDS = Path.of("/run/libvirt/qemu");
-    private static final Pattern USED = Pattern.compile("(?m)^(?:VmRSS|VmSwap|HugetlbPages):\\s+(\\d+) kB");
     private static final long OUTGOING_MIGRATION = 5;
 
     private final String uri;
@@ -92,18 +85,7 @@ final class LibvirtMigrations implements MigrationAccess {
 
     @Override
     public Optional<Long> usedMiB(String name) {
-        try {
-            long pid =
-                    Long.parseLong(Files.readString(PIDS.resolve(name + ".pid")).strip());
-            long usedKiB = USED.matcher(
-                            Files.readString(Path.of("/proc/" + pid, "status"), StandardCharsets.ISO_8859_1))
-                    .results()
-                    .mapToLong(line -> Long.parseLong(line.group(1)))
-                    .sum();
-            return Optional.of(usedKiB >> 10).filter(used -> used > 0);
-        } catch (IOException | InvalidPathException | NumberFormatException e) {
-            return Optional.empty();
-        }
+        return QemuProcess.of(name).map(QemuProcess::usedMiB);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.quorumfence.agent.recovery.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.io.StringReader;
@@ -26,12 +28,34 @@ class PolicyMetadataTest {
         assertThat(warnings).isEmpty();
     }
 
+    @Test
+    void rulesThatOlderAgentsWouldDropBecomeParts() throws Exception {
+        String xml = "<domain><metadata><r:policy xmlns:r='" + PolicyMetadata.NAMESPACE + "' %s/></metadata></domain>";
+        DomainDefinition live =
+                DomainDefinition.parse(xml.formatted("priority='1' together='shop, shop' prefer='h2 h1'"));
+        String stored = xml.formatted("together='old' spread='web' maintenance=' Restart'");
+
+        assertThat(DomainXml.profile(live, stored, List.of(), new Mounts(List.of()))
+                        .policy())
+                .isEqualTo(read("priority='1'"));
+        assertThat(DomainXml.policyParts(live, stored))
+                .allMatch(part -> part.isRequirement())
+                .extracting(part -> part.need() + " " + part.ids())
+                .containsExactly(
+                        "policy together [shop]",
+                        "policy spread [web]",
+                        "policy prefer [h2, h1]",
+                        "policy maintenance [restart]");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "priority, high, it must be a whole number",
         "priority, 1001, priority must be from -1000 to 1000",
         "hosts, h/1, field 'hosts' must be a host id",
         "ready, soon, ready must be agent or a time",
+        "maintenance, pause, maintenance must be migrate",
+        "prefer, h/1, field 'prefer' must be a host id",
         "colour, red, known are restart"
     })
     void reportsABadAttributeAndKeepsTheOthers(String name, String value, String why) throws Exception {
