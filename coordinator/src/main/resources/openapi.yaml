@@ -418,6 +418,47 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/vms/{vm}/shutdown:
+    post:
+      operationId: shutDownVm
+      x-role: operate
+      summary: Ask a VM's guest to shut down
+      description: |
+        The agent repeats the request until the deadline, and never forces it. The VM then stays off, as does one that
+        was down and awaited its restart. Refused with not-stopped.
+      parameters:
+        - {name: vm, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/TimedStop"}}}
+      responses:
+        "200":
+          description: The agent has the order, or the VM is stopped
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/vms/{vm}/stop:
+    post:
+      operationId: stopVm
+      x-role: operate
+      summary: Stop a VM by force
+      description: |
+        The guest loses what it has not written. The VM then stays off. Refused with not-stopped.
+      parameters:
+        - {name: vm, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/PlainStop"}}}
+      responses:
+        "200":
+          description: The agent has the order, or the VM is stopped
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
   /v1/vms/{vm}/forget:
     post:
       operationId: forgetVm
@@ -555,6 +596,59 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/DeviceTrust"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
+  /v1/shutdown:
+    get:
+      operationId: showCellShutdown
+      x-role: read
+      summary: How far a shutdown of the cell has come
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The state of the shutdown
+          content: {application/json: {schema: {$ref: "#/components/schemas/CellStop"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: shutDownCell
+      x-role: operate
+      summary: Shut all guests down, then power the hosts off
+      description: |
+        Guests that still run at the deadline are stopped by force. A further call can only shorten the deadline.
+        Refused with agent-too-old.
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/TimedStop"}}}
+      responses:
+        "200":
+          description: The state of the shutdown
+          content: {application/json: {schema: {$ref: "#/components/schemas/CellStop"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/shutdown/cancel:
+    post:
+      operationId: cancelCellShutdown
+      x-role: operate
+      summary: End a shutdown of the cell, and start its VMs again
+      description: |
+        Refused with cell-shutdown once the hosts are powering off.
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/PlainStop"}}}
+      responses:
+        "200":
+          description: The state of the shutdown
+          content: {application/json: {schema: {$ref: "#/components/schemas/CellStop"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
   /v1/hold:
     post:
       operationId: holdCell
@@ -1148,6 +1242,39 @@ components:
           examples: ["off", 2m]
           description: Reset the guest when its guest agent is silent and it does no I/O for this long; at least 30s
         reset: {type: boolean, writeOnly: true, description: First drop what operators have set}
+    TimedStop:
+      type: object
+      additionalProperties: false
+      properties:
+        by: {type: string}
+        why: {type: string}
+        deadline: {type: string, default: 5m, description: "The time that guests have, from 1s to 24h"}
+    PlainStop:
+      type: object
+      additionalProperties: false
+      properties:
+        by: {type: string}
+        why: {type: string}
+    VmStop:
+      type: object
+      required: [vm, name, host, state]
+      properties:
+        vm: {$ref: "#/components/schemas/VmId"}
+        name: {type: string}
+        host: {type: string}
+        state: {type: string, enum: [stopping, stopped]}
+    CellStop:
+      type: object
+      required: [cell, state, remainingMs, running, missed]
+      properties:
+        cell: {$ref: "#/components/schemas/CellId"}
+        state: {type: string, enum: [none, stopping-guests, powering-off, cancelled]}
+        remainingMs: {type: integer, format: int64, description: Until the remaining guests are stopped by force}
+        running: {type: array, items: {type: string}, description: The names of the VMs that still run}
+        missed:
+          type: array
+          items: {type: string}
+          description: The hosts that do not report the order and are not known to be down
     VmWithPolicy:
       type: object
       required: [vm]

@@ -25,6 +25,8 @@ prepare() { # [SUITE]
     ssh-keygen -q -t ed25519 -N '' -f "$LAB/operator"
     as --32 -o "$LAB/guest.o" "$SCRIPTS/counter-guest.s"
     ld -m elf_i386 -Ttext 0x7c00 --oformat binary -o "$LAB/shared/guest.bin" "$LAB/guest.o"
+    as --32 -o "$LAB/guest.o" "$SCRIPTS/button-guest.s"
+    ld -m elf_i386 -Ttext 0x7c00 --oformat binary -o "$LAB/shared/button-guest.bin" "$LAB/guest.o"
     for index in 1 2 3 4; do
         mkdir -p "$LAB/boxes/kvm$index/ctl"
         printf '%s\n' INDEX=$index INIT=systemd-init.sh WATCHDOG_MS=10000 WATCHDOG_ACTION=off \

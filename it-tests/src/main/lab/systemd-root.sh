@@ -5,9 +5,11 @@
 set -euo pipefail
 packages=(systemd-sysv dbus ifupdown iproute2 openssh-server openssh-client libpam-systemd procps curl jq
     default-jre-headless libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils)
+# Only downloaded, to /var/cache/spare, for the tests that install them.
+spare=(nut-server nut-client)
 cache=/var/tmp/qf-systemd
 suite=${1:-${QF_SYSTEMD_SUITE:-bookworm}}
-root=$cache/root${suite#bookworm}-$(md5sum <<<"${packages[*]}" | cut -c1-8)
+root=$cache/root${suite#bookworm}-$(md5sum <<<"${packages[*]} ${spare[*]}" | cut -c1-8)
 
 make_root() {
     local new=$root.new mirror
@@ -19,6 +21,9 @@ make_root() {
     chmod 755 "$new/usr/sbin/policy-rc.d"
     DEBIAN_FRONTEND=noninteractive unshare --mount --pid --fork --root="$new" --mount-proc \
         apt-get install -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "${packages[@]}"
+    mkdir -p "$new/var/cache/spare/partial"
+    unshare --mount --pid --fork --root="$new" --mount-proc \
+        apt-get install -y --no-install-recommends --download-only -o Dir::Cache::archives=/var/cache/spare "${spare[@]}"
     # Without its lists apt looks for no recommended package on hosts that have no way out.
     rm -rf "$new"/usr/sbin/policy-rc.d "$new"/var/lib/apt/lists/* "$new"/var/cache/apt/{*.bin,archives/*.deb}
     rm -f "$new"/etc/ssh/ssh_host_* "$new"/etc/machine-id "$new"/var/lib/dbus/machine-id

@@ -25,7 +25,9 @@ public enum Capability {
     VM_ORIGINS(Release.V0_4),
     SUPERVISED_MIGRATION(Release.AFTER_0_4),
     /** It keeps its distrust of a fence device until an operator clears it. */
-    DEVICE_TRUST(Release.ANNOUNCED);
+    DEVICE_TRUST(Release.ANNOUNCED),
+    /** It stops guests, and takes part in a shutdown of the cell. */
+    STOPS(Release.ANNOUNCED);
 
     /** The releases in their order. */
     public enum Release {

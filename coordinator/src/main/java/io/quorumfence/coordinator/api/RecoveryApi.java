@@ -63,13 +63,34 @@ public final class RecoveryApi {
         Bodies.post(router, "/v1/vms/:vm/policy", inCell(this::setPolicy));
         Bodies.post(router, "/v1/vms/:vm/retry", inCell(this::retry));
         Bodies.post(router, "/v1/vms/:vm/forget", inCell(this::forget));
+        StopApi stops = new StopApi(gate);
+        Bodies.post(
+                router,
+                "/v1/vms/:vm/shutdown",
+                inCell((request, view, loop) -> stops.shutDownVm(request, view, loop, vm(request, loop))));
+        Bodies.post(
+                router,
+                "/v1/vms/:vm/stop",
+                inCell((request, view, loop) -> stops.destroyVm(request, view, loop, vm(request, loop))));
+        router.get("/v1/shutdown").handler(Bodies.handler(inAnyState(stops::showCell)));
+        Bodies.post(router, "/v1/shutdown", inAnyState(stops::shutDownCell));
+        Bodies.post(router, "/v1/shutdown/cancel", inAnyState(stops::cancel));
     }
 
     private Bodies.Endpoint inCell(Action action) {
         return request -> run(request, Records.only(request, gate), action);
     }
 
+    /** A power failure may already have taken a host or the storages. */
+    private Bodies.Endpoint inAnyState(Action action) {
+        return request -> run(request, Records.only(request, gate), false, action);
+    }
+
     private void run(RoutingContext request, CellView view, Action action) throws BadBody {
+        run(request, view, true, action);
+    }
+
+    private void run(RoutingContext request, CellView view, boolean needsPlanner, Action action) throws BadBody {
         RecoveryLoop loop = loops.get(view.state().cell());
         if (loop == null) {
             Reply.refusal(
@@ -78,7 +99,7 @@ public final class RecoveryApi {
                             "set recovery.mode of cell " + view.state().cell()
                                     + " to restart or manual in coordinator.yaml")
                     .send(request);
-        } else if (!loop.planner().isCurrent() || view.record().isEmpty()) {
+        } else if (needsPlanner && (!loop.planner().isCurrent() || view.record().isEmpty())) {
             unavailable("the agents have not sent the cell record and their VM catalogs yet")
                     .send(request);
         } else {

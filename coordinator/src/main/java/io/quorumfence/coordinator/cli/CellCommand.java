@@ -31,9 +31,10 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
         name = "cell",
-        description = "Sets a cell up, changes it, reboots its hosts or puts it on hold.",
+        description = "Sets a cell up, changes it, reboots it, shuts it down or puts it on hold.",
         subcommands = {
             RebootCommand.class,
+            CellShutdownCommand.class,
             HoldCommand.class,
             CellCommand.Disarm.class,
             CellCommand.Arm.class,

@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.view.HostDetail;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Optional;
@@ -33,14 +34,15 @@ record FencingDialog(Qf qf, NamedHost host, long usualMs) {
             statement.forEach(line -> qf.out().println(Text.printable(line)));
             qf.out().flush();
         }
-        if (!host.name().equals(given == null ? typed() : given)) {
+        if (!host.name().equals(given == null ? typed(qf.out(), "host") : given)) {
             throw new CliFault(Exit.USAGE, refusal + "the host's name was not given; nothing was changed");
         }
     }
 
-    private String typed() {
-        qf.out().print("Type the host's name to confirm: ");
-        qf.out().flush();
+    /** Asks for the name of a host or cell. Empty without an answer. */
+    static String typed(PrintWriter prompt, String what) {
+        prompt.print("Type the " + what + "'s name to confirm: ");
+        prompt.flush();
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();
             return line == null ? "" : line.strip();

@@ -19,6 +19,8 @@ import picocli.CommandLine.Spec;
         subcommands = {
             VmCommand.ListClasses.class,
             VmCommand.SetClass.class,
+            VmStopCommands.ShutDown.class,
+            VmStopCommands.Destroy.class,
             VmRecoveryCommands.Migrate.class,
             VmRecoveryCommands.Policy.class,
             VmRecoveryCommands.Retry.class,

@@ -23,6 +23,7 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
+import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
@@ -126,6 +127,15 @@ public final class RecoveryLoop implements GateListener {
     /** Ends the wish to restart a VM that is down. */
     public Future<?> forget(VmId vm) {
         return replace(latestRun(vm), run -> new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, run));
+    }
+
+    /** Sends the order to the host that runs the VM. */
+    public Future<Receipt> stop(StopCalls.Stop order) {
+        return call(order.at().host(), StopCalls.STOP, order, Receipt.class);
+    }
+
+    public Future<Receipt> shutDownCell(HostId agent, StopCalls.CellOrder order) {
+        return call(agent, StopCalls.CELL, order, Receipt.class);
     }
 
     private RecoveryCalls.Run latestRun(VmId vm) {
@@ -311,6 +321,12 @@ public final class RecoveryLoop implements GateListener {
         }
         if (command instanceof RecoveryCommand.ProceedWithShutdown proceed) {
             return call(proceed.agent(), RecoveryCalls.PROCEED, proceed.reported(), Receipt.class);
+        }
+        if (command instanceof RecoveryCommand.StopGuest guest) {
+            return stop(guest.order());
+        }
+        if (command instanceof RecoveryCommand.ShutDownCell relayed) {
+            return shutDownCell(relayed.agent(), relayed.order());
         }
         if (command instanceof RecoveryCommand.ResetGuest reset) {
             return call(reset.agent(), RecoveryCalls.RESET, reset.run(), Receipt.class);

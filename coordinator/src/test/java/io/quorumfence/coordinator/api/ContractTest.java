@@ -28,6 +28,7 @@ import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.coordinator.view.StartAnswer;
 import io.quorumfence.coordinator.view.Status;
+import io.quorumfence.coordinator.view.Stopping;
 import io.quorumfence.coordinator.view.VmListing;
 import io.quorumfence.coordinator.view.VmStory;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -70,6 +71,11 @@ class ContractTest {
             Map.entry("setVmPolicy", Receipts.VmWithPolicy.class),
             Map.entry("retryVm", Receipts.VmWithPolicy.class),
             Map.entry("forgetVm", Receipts.VmWithPolicy.class),
+            Map.entry("shutDownVm", Stopping.VmStop.class),
+            Map.entry("stopVm", Stopping.VmStop.class),
+            Map.entry("showCellShutdown", Stopping.CellStop.class),
+            Map.entry("shutDownCell", Stopping.CellStop.class),
+            Map.entry("cancelCellShutdown", Stopping.CellStop.class),
             Map.entry("confirmDead", Receipts.Confirmed.class),
             Map.entry("fenceHost", Receipts.Confirmed.class),
             Map.entry("trustDevices", Receipts.DeviceTrust.class),
@@ -108,6 +114,10 @@ class ContractTest {
             Map.entry("setVmPolicy", PolicyChange.class),
             Map.entry("retryVm", Requests.Retry.class),
             Map.entry("forgetVm", RecoveryApi.ForgetBody.class),
+            Map.entry("shutDownVm", Stopping.TimedRequest.class),
+            Map.entry("stopVm", Stopping.PlainRequest.class),
+            Map.entry("shutDownCell", Stopping.TimedRequest.class),
+            Map.entry("cancelCellShutdown", Stopping.PlainRequest.class),
             Map.entry("confirmDead", Requests.Confirmation.class),
             Map.entry("fenceHost", Requests.HostFence.class),
             Map.entry("trustDevices", Requests.DeviceTrust.class),

@@ -85,6 +85,19 @@ public final class AgentFacts {
         return state.lease.isArmed();
     }
 
+    /** Whether the newest beat of any host that is not proven gone says that it is armed. */
+    public static boolean isAnyArmed(AgentState state) {
+        return state.context.config().hosts().stream()
+                        .filter(host -> state.lanes
+                                .newestBeat(host)
+                                .filter(beat -> beat.terms().armed())
+                                .isPresent())
+                        .anyMatch(host -> known(state)
+                                .flatMap(record -> record.host(host).filter(record::isOver))
+                                .isEmpty())
+                || isArmed(state);
+    }
+
     /** @deprecated An agent may end at any time, because the stand-in keeps the lease. */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester")

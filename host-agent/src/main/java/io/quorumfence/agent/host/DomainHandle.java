@@ -79,6 +79,13 @@ public final class DomainHandle {
         return downtimeMs.getValue();
     }
 
+    /** Asks its guest to shut down, by the means that these virDomainShutdownFlagValues name. Waits for qemu. */
+    public void shutDown(int flags) throws IOException {
+        if (calls.virDomainShutdownFlags(domain, flags) < 0) {
+            throw new IOException(calls.virGetLastErrorMessage());
+        }
+    }
+
     /** Has qemu report the next write beyond this offset, once. Waits for qemu. */
     public boolean setWriteThreshold(String disk, long bytes) {
         return calls.virDomainSetBlockThreshold(domain, disk, bytes, 0) == 0;

@@ -76,6 +76,8 @@ interface LibvirtCalls extends Library {
     /** Another one after each start; known without asking the daemon. */
     int virDomainGetID(Pointer domain);
 
+    int virDomainShutdownFlags(Pointer domain, int flags);
+
     int virDomainGetUUIDString(Pointer domain, byte[] text);
 
     @Nullable

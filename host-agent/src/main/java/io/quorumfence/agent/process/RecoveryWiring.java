@@ -76,6 +76,7 @@ final class RecoveryWiring {
                         .collect(Collectors.toSet()),
                 AgentFacts.hookEnforces(state),
                 AgentFacts.unstartedPermits(state),
-                AgentFacts.presentVms(state));
+                AgentFacts.presentVms(state),
+                AgentFacts.isAnyArmed(state));
     }
 }

@@ -173,7 +173,7 @@ final class HostSurvey {
             RecoveryCalls.Survey survey =
                     core.survey(findings, System.nanoTime()).with(obstacles).with(now.hugePages());
             return new RecoveryCalls.Capacity(
-                    host.forced().isShuttingDown() || core.shutdown().hasBegun() ? "is shutting down" : trouble,
+                    host.forced().isShuttingDown() || core.isShuttingDown() ? "is shutting down" : trouble,
                     now.totalMiB(),
                     now.availableMiB(),
                     missing,

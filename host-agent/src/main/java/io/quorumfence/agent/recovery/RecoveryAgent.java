@@ -28,6 +28,7 @@ import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
+import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.wire.api.StatusMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,6 +76,7 @@ public final class RecoveryAgent {
     private final RecentAlerts alerts = new RecentAlerts();
     private final Supplier<Scan.Cell> cell;
     private final StartRunner starter;
+    private final StopRunner stopper;
     private final StartGuard guard;
     private final HookDisks disks;
     private final Disks hostDisks;
@@ -131,6 +133,7 @@ public final class RecoveryAgent {
                 threads);
         health = new HealthWatch(replica, threads, host.hypervisor().guests(), ownAlerts);
         starter = new StartRunner(host);
+        stopper = new StopRunner(host, spec.run());
         guard = new StartGuard(host, known, synced);
         disks = new DiskQuestions(host, () -> known.join() || isEnabled.get(), synced);
         hostDisks = host.resources().disks();
@@ -243,6 +246,8 @@ public final class RecoveryAgent {
                 new ApiCall<>(RecoveryCalls.POLL, false, RecoveryCalls.Poll.class, calls, this::poll),
                 immediate(RecoveryCalls.START, false, RecoveryCalls.Start.class, starter::start),
                 immediate(RecoveryCalls.MIGRATE, false, RecoveryCalls.Migrate.class, migrator::migrate),
+                immediate(StopCalls.STOP, false, StopCalls.Stop.class, stopper::stop),
+                immediate(StopCalls.CELL, false, StopCalls.CellOrder.class, stopper::shutDownCell),
                 immediate(RecoveryCalls.RESET, false, RecoveryCalls.Run.class, health::reset),
                 immediate(RecoveryCalls.EDIT, false, RecoveryCalls.Edit.class, this::edit),
                 immediate(RecoveryCalls.MEMORY, false, RecoveryCalls.MemoryLimit.class, this::limit),
@@ -281,7 +286,10 @@ public final class RecoveryAgent {
         return loaded.thenCompose(done -> replica.changed(poll.cursor(), POLL_WAIT_MS))
                 .thenApplyAsync(
                         news -> new RecoveryCalls.Report(
-                                replica.since(poll.cursor()), survey.capacity(watch.trouble()), Capability.announced()),
+                                replica.since(poll.cursor()),
+                                survey.capacity(watch.trouble()),
+                                Capability.announced(),
+                                replica.call(core -> core.cellShutdown().progress(System.nanoTime()))),
                         calls);
     }
 
@@ -317,6 +325,7 @@ public final class RecoveryAgent {
             return;
         }
         LOG.info("recovery keeps the cell's VM definitions in {}", spec.catalog());
+        stopper.adopt();
         threads.execute(this::keepOnDisk);
         threads.execute(new ShutdownWatch(spec.run(), replica));
         threads.execute(() -> {
@@ -328,6 +337,7 @@ public final class RecoveryAgent {
             // An old catalog would make an old definition look like its owner's edit.
             guard.awaitNews();
             threads.execute(crashes);
+            threads.execute(stopper);
             watch.run();
         });
     }

@@ -94,6 +94,7 @@ public record Attack(String name, String what, Supplier<String> script) {
         return Stream.of(
                 RecoveryAttacks.all(),
                 ReturnAttacks.all(),
+                StopAttacks.all(),
                 MigrationAttacks.all(),
                 FailoverStepAttacks.all(),
                 RebootAttacks.all(),

@@ -14,6 +14,7 @@ import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
+import io.quorumfence.model.recovery.StopCalls;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,20 @@ public final class SimPlanner {
         planner.takers(edit).forEach(host -> tell(host, agent -> agent.core.edit(edit, agent.view())));
     }
 
+    public void send(StopCalls.Stop order) {
+        tell(order.at().host(), agent -> agent.core.stops().order(order, agent.host.nowNs()));
+    }
+
+    public void send(HostId host, StopCalls.CellOrder order) {
+        tell(host, agent -> agent.core.cellShutdown().order(order, agent.host.nowNs()));
+    }
+
+    /** What {@code qf cell shutdown} would send now. */
+    public StopCalls.CellOrder cellOrder(long deadlineMs) {
+        return planner.stops()
+                .nextOrder(gate.facts(), deadlineMs, "operator", cell.time.nowNs() / SimCell.MILLI, gate.nowNs());
+    }
+
     CellView view() {
         return gate.view();
     }
@@ -153,6 +168,10 @@ public final class SimPlanner {
             call(move.agent(), agent -> agent.migrations.migrate(move.order()), accepted -> {});
         } else if (command instanceof RecoveryCommand.ProceedWithShutdown proceed) {
             tell(proceed.agent(), agent -> agent.core.shutdown().proceed());
+        } else if (command instanceof RecoveryCommand.StopGuest guest) {
+            send(guest.order());
+        } else if (command instanceof RecoveryCommand.ShutDownCell relayed) {
+            send(relayed.agent(), relayed.order());
         } else if (command instanceof RecoveryCommand.ResetGuest reset) {
             call(reset.agent(), agent -> agent.health.reset(reset.run()), accepted -> {});
         } else if (command instanceof RecoveryCommand.DropPermit drop) {

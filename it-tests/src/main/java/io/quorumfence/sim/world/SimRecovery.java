@@ -25,6 +25,7 @@ public final class SimRecovery {
     public final SimGuests guests;
     public final SimHardware hardware;
     public final SimLinks links;
+    public final SimStops stops = new SimStops(this);
 
     /** Starts that recovery handed to libvirt. */
     public int starts;

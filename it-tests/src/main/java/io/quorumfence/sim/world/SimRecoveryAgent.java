@@ -46,6 +46,7 @@ final class SimRecoveryAgent {
             savedSequence = process.core.catalog().entries().sequence();
             savedRevision = 0;
             process.migrations.adopt();
+            recovery.stops.adopt(process);
         }
         return Optional.of(process);
     }

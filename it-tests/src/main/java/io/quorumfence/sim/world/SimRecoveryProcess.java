@@ -81,7 +81,8 @@ final class SimRecoveryProcess {
                         .collect(Collectors.toSet()),
                 AgentFacts.hookEnforces(state),
                 AgentFacts.unstartedPermits(state),
-                AgentFacts.presentVms(state));
+                AgentFacts.presentVms(state),
+                AgentFacts.isAnyArmed(state));
     }
 
     /** Whether it has the peers' catalogs and, by joining, has read their beats. */
@@ -109,6 +110,9 @@ final class SimRecoveryProcess {
         isWatching = isWatching || hasNews() || host.cell.time.nowNs() - begunNs >= NEWS_WAIT_NS;
         if (host.cell.time.nowNs() >= scanNs) {
             scan();
+        }
+        if (isWatching) {
+            recovery.stops.tick(this);
         }
         if (isWatching && host.vms.libvirtHangs) {
             core.unattendedEnds(view(), host.nowNs()).stream()
@@ -215,7 +219,7 @@ final class SimRecoveryProcess {
         return new RecoveryCalls.Report(
                 since(seen),
                 new RecoveryCalls.Capacity(
-                        host.tmpfs.isShuttingDown || core.shutdown().hasBegun() ? "is shutting down" : trouble,
+                        host.tmpfs.isShuttingDown || core.isShuttingDown() ? "is shutting down" : trouble,
                         recovery.links.hostMiB,
                         recovery.links.hostMiB,
                         List.of(),
@@ -223,6 +227,9 @@ final class SimRecoveryProcess {
                         recovery.withoutDirect.contains(host)
                                 ? new RecoveryCalls.Survey(survey.findings(), survey.shutOff(), survey.vitals())
                                 : survey),
-                recovery.withoutDirect.contains(host) ? null : Capability.announced());
+                recovery.withoutDirect.contains(host) ? null : Capability.announced(),
+                recovery.withoutDirect.contains(host)
+                        ? null
+                        : core.cellShutdown().progress(host.nowNs()));
     }
 }

@@ -316,6 +316,11 @@ public final class SimVms {
         end(vm, VmEntry.State.LOST);
     }
 
+    /** Recovery stops it, which libvirt reports like an owner's stop. */
+    void stopForRestart(VmId vm) {
+        end(vm, VmEntry.State.STOPPED);
+    }
+
     private void end(VmId vm, VmEntry.State how) {
         if (running.containsKey(vm)) {
             ends.put(vm, how);

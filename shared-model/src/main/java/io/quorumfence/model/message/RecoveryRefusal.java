@@ -14,7 +14,7 @@ public enum RecoveryRefusal implements RefusalCode {
     CELL_POWERING_DOWN(
             "cell-powering-down",
             "Most hosts have just been powered off, so their VMs wait 5 minutes for a restart.",
-            "Power off the other hosts too, or boot these again."),
+            "Run qf vm retry VM to start it now. Otherwise boot those hosts, or run qf cell shutdown."),
     NO_DEFINITION(
             "no-definition",
             "No agent has published the VM's definition.",
@@ -129,7 +129,29 @@ public enum RecoveryRefusal implements RefusalCode {
     MIGRATION_TOO_LONG(
             "migration-too-long",
             "The VM's migration cannot finish before its host shuts down, so the VM shuts down with the host.",
-            "Next time, use qf cell reboot HOST or qf host drain HOST, which have no such limit.");
+            "Next time, use qf cell reboot HOST or qf host drain HOST, which have no such limit."),
+    NOT_STOPPED(
+            "not-stopped", "The VM cannot be stopped now.", "Remove the cause that the detail names, and try again."),
+    GUEST_STOPPING(
+            "guest-stopping",
+            "The VM's guest is being shut down.",
+            "Wait, or run qf vm stop VM to stop it by force and leave it off."),
+    SHUTDOWN_IGNORED(
+            "shutdown-ignored",
+            "The VM's guest has not shut down for the maintenance of its host.",
+            "Shut it down from inside, or run virsh destroy VM on HOST. To ask it again, run qf vm retry VM."),
+    MAINTENANCE_STOP(
+            "maintenance-stop",
+            "The VM's policy keeps it off during the maintenance of its host.",
+            "No action is needed. To start it on another host, run qf vm retry VM."),
+    CELL_SHUTDOWN(
+            "cell-shutdown",
+            "The cell is being shut down.",
+            "No action is needed. Until the hosts power off, qf cell shutdown --cancel ends it."),
+    CELL_STARTING(
+            "cell-starting",
+            "The cell was shut down, and the VM's host gets 2 minutes to boot.",
+            "No action is needed. To start it on another host now, run qf vm retry VM.");
 
     private final String code;
     private final String sentence;

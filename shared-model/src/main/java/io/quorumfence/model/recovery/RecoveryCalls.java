@@ -65,9 +65,14 @@ public final class RecoveryCalls {
      * The answer to a poll.
      *
      * @param capabilities see {@link Capability}; ask {@link #supported} instead
+     * @param stops null from an older agent
      */
     public record Report(
-            Feed feed, Capacity capacity, @Nullable List<String> capabilities) {
+            Feed feed, Capacity capacity, @Nullable List<String> capabilities, StopCalls.@Nullable Progress stops) {
+        public Report(Feed feed, Capacity capacity, @Nullable List<String> capabilities) {
+            this(feed, capacity, capabilities, null);
+        }
+
         public Report(Feed feed, Capacity capacity) {
             this(feed, capacity, null);
         }

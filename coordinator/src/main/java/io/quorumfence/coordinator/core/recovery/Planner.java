@@ -38,6 +38,7 @@ public final class Planner {
     private final Drains drains = new Drains();
     private final Returns returns = new Returns(drains);
     private final Shutdowns shutdowns = new Shutdowns();
+    private final Stops stops = new Stops();
     private final Resets resets = new Resets();
     private final LostRuns lostRuns = new LostRuns();
     private final LossPlans losses = new LossPlans();
@@ -64,6 +65,7 @@ public final class Planner {
         report.feed().changes().vms().forEach(this::mergeBehindEnd);
         lostRuns.reported(host, report.feed().changes(), catalog);
         reports.put(host, new Heard(new HostFindings(host, report), nowNs));
+        stops.reported(host, report.stops(), nowNs);
         confirmations.note(host, report.feed().changes());
         report.feed().changes().drains().stream()
                 .filter(drain -> drain.host().equals(host))
@@ -113,6 +115,7 @@ public final class Planner {
         lostRuns.forget(catalog, facts, holds());
         Pass pass = pass(facts, nowNs);
         shutdowns.observe(pass);
+        stops.step(pass);
         drains.reserve(pass);
         if (settings.mode() == RecoverySettings.Mode.RESTART) {
             restarts.step(pass, verdicts);
@@ -187,6 +190,10 @@ public final class Planner {
     /** The VMs that are away from a host, as of the latest step. */
     public List<ReturnOutlook> returns() {
         return returns.outlooks();
+    }
+
+    public Stops stops() {
+        return stops;
     }
 
     public RecoverySettings settings() {

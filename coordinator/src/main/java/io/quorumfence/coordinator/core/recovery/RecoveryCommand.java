@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core.recovery;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StopCalls;
 
 /** What the planner wants done. It sees the results in the state of the cell, and repeats a command that was lost. */
 public sealed interface RecoveryCommand {
@@ -26,6 +27,12 @@ public sealed interface RecoveryCommand {
 
     /** Have the host that runs the VM reset its guest. */
     record ResetGuest(HostId agent, RecoveryCalls.Run run) implements RecoveryCommand {}
+
+    /** Send the order to the host that runs the VM. */
+    record StopGuest(StopCalls.Stop order) implements RecoveryCommand {}
+
+    /** Pass the order on to an agent that lacks it. */
+    record ShutDownCell(HostId agent, StopCalls.CellOrder order) implements RecoveryCommand {}
 
     /** Tell the host that no more VMs will leave before its shutdown. */
     record ProceedWithShutdown(HostId agent, RecoveryCalls.Shutdown reported) implements RecoveryCommand {}

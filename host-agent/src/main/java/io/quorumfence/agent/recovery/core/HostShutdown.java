@@ -16,11 +16,13 @@ public final class HostShutdown {
     private final HostCatalog catalog;
     private final VmTracker tracker;
     private final Jobs jobs;
+    private final CellShutdown cell;
     private RecoveryCalls.@Nullable Shutdown state;
     private long polledUntilNs = Long.MIN_VALUE;
     private long busyNs;
 
-    HostShutdown(HostCatalog catalog, VmTracker tracker, Jobs jobs) {
+    HostShutdown(HostCatalog catalog, VmTracker tracker, Jobs jobs, CellShutdown cell) {
+        this.cell = cell;
         this.catalog = catalog;
         this.tracker = tracker;
         this.jobs = jobs;
@@ -58,6 +60,12 @@ public final class HostShutdown {
 
     /** Whether the shutdown must still wait. The adapter asks several times a second. */
     public boolean waits(long nowNs) {
+        if (cell.isUnderWay()) {
+            return cell.needsHost();
+        }
+        if (!jobs.asked.isEmpty()) {
+            busyNs = nowNs;
+        }
         if (!jobs.migrating.isEmpty()) {
             busyNs = nowNs;
             return true;

@@ -8,11 +8,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The starts, resets and migrations that this agent has under way. They run beside the scans. */
+/** The starts, stops, resets and migrations that this agent has under way. They run beside the scans. */
 final class Jobs {
     final Set<VmId> starting = new HashSet<>();
     final Set<VmId> resetting = new HashSet<>();
     final Map<VmId, Migrate> migrating = new TreeMap<>();
+    final Map<VmId, GuestStops.Pending> stopping = new TreeMap<>();
+
+    /** Those of {@link #stopping} that the agent has not given up asking. */
+    final Set<VmId> asked = new HashSet<>();
+
     private final Map<VmId, Long> endedNs = new HashMap<>();
 
     void ended(VmId vm, long nowNs) {

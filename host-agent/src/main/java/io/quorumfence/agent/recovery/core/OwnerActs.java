@@ -6,6 +6,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.PlannedStop;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.State;
@@ -101,7 +102,9 @@ final class OwnerActs {
         sights.replaceAll((need, sight) -> sight.with(Map.of()));
         Scan.Described edited = new Scan.Described(found.description(), sights, found.leftovers());
         Machine machine = sharingAsBefore(Descriptions.machine(self, edited, extras, entry.machine()), entry);
-        VmProfile profile = Descriptions.profile(found.description().profile(), machine);
+        VmProfile described = Descriptions.profile(found.description().profile(), machine);
+        VmProfile profile =
+                PlannedStop.of(entry).map(plan -> plan.addedTo(described)).orElse(described);
         VmEntry next = new VmEntry(
                 entry.vm(),
                 entry.run(),
@@ -185,6 +188,19 @@ final class OwnerActs {
                 .ifPresent(
                         entry -> catalog.publishRun(entry.ended(State.STOPPED).described(entry.profile(), null), null));
         catalog.merge(new Bundle(List.of(), edit.policies(), edit.drains(), null, edit.origins()));
+    }
+
+    /** Lets a VM that waits for its host after a planned shutdown start elsewhere. */
+    void endWait(VmId vm, Scan.Cell cell) {
+        catalog.entries()
+                .vm(vm)
+                .filter(entry -> isDown(entry, cell))
+                .filter(entry -> PlannedStop.owesStart(entry)
+                        || catalog.entries().origin(entry).leavesForMaintenance(entry))
+                .ifPresent(entry -> {
+                    PlannedStop next = PlannedStop.owesStart(entry) ? PlannedStop.RESTART : PlannedStop.RETRIED;
+                    catalog.count(entry, current -> current.redefined(next.addedTo(current.profile())));
+                });
     }
 
     /** One order accepts one risk: a hold, or else an old replica. */

@@ -8,6 +8,7 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VolumeFact;
 import java.util.ArrayList;
@@ -35,6 +36,8 @@ public final class RecoveryCore {
     private final VmStarter starter;
     private final VmMover mover;
     private final HostShutdown shutdown;
+    private final GuestStops stops;
+    private final CellShutdown cellShutdown;
     private final HostChecks checks = new HostChecks();
     private final Guests guests;
     private final DiskGuard disks;
@@ -53,7 +56,9 @@ public final class RecoveryCore {
         stored = new StoredDefinitions(self, bootId, catalog, acts);
         disks = new DiskGuard(self, bootId, catalog, tracker, jobs);
         starter = new VmStarter(self, catalog, tracker, stored, acts, disks, jobs);
-        shutdown = new HostShutdown(catalog, tracker, jobs);
+        stops = new GuestStops(catalog, tracker, jobs);
+        cellShutdown = new CellShutdown(new StopCalls.Boot(self, bootId), catalog, tracker, acts, jobs, stops);
+        shutdown = new HostShutdown(catalog, tracker, jobs, cellShutdown);
         mover = new VmMover(catalog, tracker, jobs, checks, shutdown);
         guests = new Guests(self, catalog, tracker, jobs);
     }
@@ -72,6 +77,28 @@ public final class RecoveryCore {
 
     public HostShutdown shutdown() {
         return shutdown;
+    }
+
+    public GuestStops stops() {
+        return stops;
+    }
+
+    public CellShutdown cellShutdown() {
+        return cellShutdown;
+    }
+
+    /** Whether this host takes no VM, because it or the whole cell is shutting down. */
+    public boolean isShuttingDown() {
+        return shutdown.hasBegun() || cellShutdown.isUnderWay();
+    }
+
+    /** @param powersOff ask systemd to power this host off */
+    public record DueStops(List<GuestStops.Step> steps, boolean powersOff) {}
+
+    /** Call it twice a second, also while the hypervisor does not answer. */
+    public DueStops dueStops(Scan.Cell cell, long nowNs) {
+        boolean powersOff = cellShutdown.step(cell, shutdown.hasBegun(), nowNs);
+        return new DueStops(stops.step(isShuttingDown() || catalog.entries().isDrained(self), nowNs), powersOff);
     }
 
     public HostChecks checks() {
@@ -218,6 +245,9 @@ public final class RecoveryCore {
 
     public void edit(RecoveryCalls.Edit edit, Scan.Cell cell) {
         cell.record().ifPresent(record -> catalog.recordIsAt(record.version()));
+        edit.retries().forEach(vm -> acts.endWait(vm, cell));
+        stops.retry(vm -> edit.retries().contains(vm)
+                || edit.drains().stream().anyMatch(drain -> drain.host().equals(self)));
         acts.operator(edit);
     }
 

@@ -5,6 +5,7 @@ import io.quorumfence.model.recovery.Balloon;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.PlannedStop;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.List;
@@ -52,6 +53,6 @@ final class Reruns {
                         .filter(part -> !GuestCpu.isFeatures(part))
                         .toList(),
                 machine.leftovers(),
-                entry.profile().withCameBackPaused(false)));
+                PlannedStop.removedFrom(entry.profile()).withCameBackPaused(false)));
     }
 }

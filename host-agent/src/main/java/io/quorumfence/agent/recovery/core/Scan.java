@@ -55,13 +55,24 @@ public record Scan(
      * @param unstarted direct permits under which the hook may still admit a start. Read them before the hypervisor's
      *     list, which then shows every start that was admitted under another permit
      * @param present the VMs on this host, also while the hypervisor does not answer; empty if they are not known
+     * @param anyArmed a host that is not proven gone needs its lease to avoid a reset by its watchdog
      */
     public record Cell(
             Optional<CellRecord> record,
             Set<HostId> suspects,
             boolean hookEnforces,
             Set<Long> unstarted,
-            Optional<Set<VmId>> present) {
+            Optional<Set<VmId>> present,
+            boolean anyArmed) {
+        public Cell(
+                Optional<CellRecord> record,
+                Set<HostId> suspects,
+                boolean hookEnforces,
+                Set<Long> unstarted,
+                Optional<Set<VmId>> present) {
+            this(record, suspects, hookEnforces, unstarted, present, false);
+        }
+
         public Cell(Optional<CellRecord> record, Set<HostId> suspects, boolean hookEnforces, Set<Long> unstarted) {
             this(record, suspects, hookEnforces, unstarted, Optional.empty());
         }

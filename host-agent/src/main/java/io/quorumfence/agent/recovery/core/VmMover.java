@@ -57,6 +57,9 @@ public final class VmMover {
         if (shutdown.isProceeding()) {
             return new Receipt(false, "this host is shutting its guests down");
         }
+        if (jobs.asked.contains(order.vm())) {
+            return new Receipt(false, "its guest is being shut down");
+        }
         if (tracker.isRestoring(order.vm())
                 || jobs.resetting.contains(order.vm())
                 || jobs.migrating.size() >= JOBS_MAX

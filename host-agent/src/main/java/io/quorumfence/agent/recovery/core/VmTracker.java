@@ -6,9 +6,12 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.PlannedStop;
+import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.Location;
 import io.quorumfence.model.recovery.VmEntry.State;
+import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -75,7 +78,11 @@ final class VmTracker {
                 stateAfter(vm, ending, isSavedWithHost(scan, vm), nowNs).ifPresent(state -> states.put(vm, state));
             }
         });
-        states.forEach((vm, state) -> ended(scan, vm, state, out));
+        states.replaceAll((vm, state) -> orderOf(vm, scan, jobs)
+                .map(order -> order.plan() == null ? State.STOPPED : State.LOST)
+                .orElse(state));
+        states.forEach(
+                (vm, state) -> ended(scan, vm, state, orderOf(vm, scan, jobs).map(StopCalls.Stop::plan), out));
         missingSinceNs.keySet().retainAll(scan.ended().keySet());
         runningSinceNs.keySet().retainAll(scan.active().keySet());
         balloons.retain(scan.active().keySet());
@@ -121,7 +128,7 @@ final class VmTracker {
         catalog.publishRun(
                 entry.started(new Location(self, bootId, id), entry.profile())
                         .described(
-                                entry.profile()
+                                PlannedStop.removedFrom(entry.profile())
                                         .withCameBackPaused(definition.paused()
                                                 && !entry.profile().resumes()),
                                 machine == null ? null : machine.on(self)),
@@ -235,7 +242,25 @@ final class VmTracker {
         return Optional.of(end == Hypervisor.End.CRASHED ? State.CRASHED : State.STOPPED);
     }
 
-    private void ended(Scan scan, VmId vm, State state, List<HostAction> out) {
+    /** The order under which this run has ended, even if its guest crashed on the way. */
+    private Optional<StopCalls.Stop> orderOf(VmId vm, Scan scan, Jobs jobs) {
+        Optional<Hypervisor.End> end = Optional.ofNullable(scan.ended().get(vm)).flatMap(Scan.Ending::end);
+        return Optional.ofNullable(jobs.stopping.get(vm))
+                .map(GuestStops.Pending::order)
+                .filter(order -> catalog.entries()
+                        .vm(vm)
+                        .filter(entry -> entry.at().equals(order.at()))
+                        .isPresent())
+                .filter(order -> !end.equals(Optional.of(Hypervisor.End.MOVED)));
+    }
+
+    /** Notes why the VM is down, and that it belongs here if it has to restart elsewhere. */
+    private void planned(VmEntry entry, PlannedStop plan) {
+        catalog.count(entry, current -> current.redefined(plan.addedTo(current.profile())));
+        catalog.noteMove(entry, self, true);
+    }
+
+    private void ended(Scan scan, VmId vm, State state, Optional<PlannedStop> plan, List<HostAction> out) {
         catalog.find(vm).filter(known -> runsHere(known.entry())).ifPresent(known -> {
             VmEntry entry = known.entry().ended(state);
             Scan.Ending ending = scan.ended().getOrDefault(vm, new Scan.Ending(Optional.empty(), false, false));
@@ -246,6 +271,7 @@ final class VmTracker {
                 entry = entry.redefined(entry.profile().saved());
             } else if (state == State.LOST
                     && !ending.fenced()
+                    && (plan.isEmpty() || ending.hostShutsDown())
                     && scan.stored().containsKey(vm)
                     && !scan.cell().hookEnforces()) {
                 // With ON_BOOT=start, libvirt-guests starts again what it shut down.
@@ -259,6 +285,13 @@ final class VmTracker {
                 catalog.count(entry, current -> current.ended(state));
             } else {
                 catalog.publishEdit(entry, known.definition());
+            }
+            if (plan.isPresent()) {
+                planned(entry, plan.get());
+            } else if (state == State.LOST
+                    && ending.hostShutsDown()
+                    && catalog.entries().policy(entry).maintenanceOrDefault() == VmPolicy.Maintenance.STOP) {
+                planned(entry, PlannedStop.MAINTENANCE);
             }
         });
     }

@@ -170,6 +170,15 @@ public interface Hypervisor {
         CRASHED
     }
 
+    /** What brings a guest to its end. */
+    enum StopMeans {
+        /** It first only resumes or wakes a guest that could not notice it. */
+        POWER_BUTTON,
+        GUEST_AGENT,
+        ABORT_MIGRATION,
+        DESTROY
+    }
+
     /** A connection for one job. Its calls have no time limit: when one returns, the hypervisor is done with it. */
     interface Session extends AutoCloseable {
         /** Returns the id of the new run. */
@@ -217,6 +226,11 @@ public interface Hypervisor {
         /** Deletes an active VM's checkpoints whose bitmaps are missing or inconsistent, and returns their names. */
         default List<String> dropBrokenCheckpoints(VmId vm) throws IOException {
             return List.of();
+        }
+
+        /** Does nothing unless the VM is still in this run. Only {@link StopMeans#DESTROY} waits for its end. */
+        default void stop(VmId vm, long id, StopMeans means) throws IOException {
+            throw new IOException("this hypervisor cannot stop VMs");
         }
 
         /** Ends this run of the VM if it is still waiting for an incoming migration. */

@@ -117,6 +117,11 @@ final class LibvirtSession implements Hypervisor.Session {
     }
 
     @Override
+    public void stop(VmId vm, long id, Hypervisor.StopMeans means) throws IOException {
+        DomainStop.apply(connection, vm, id, means);
+    }
+
+    @Override
     public void abortArrival(VmId vm, long id) throws IOException {
         if (connection
                 .statuses(LibvirtClient.PAUSED)

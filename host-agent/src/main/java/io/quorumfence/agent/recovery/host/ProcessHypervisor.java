@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
+import io.quorumfence.agent.recovery.host.Hypervisor.StopMeans;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmProfile;
 import java.io.IOException;
@@ -78,6 +79,18 @@ public final class ProcessHypervisor implements Hypervisor, Hypervisor.Session {
     @Override
     public void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException {
         throw new IOException("libvirt.driver process cannot migrate");
+    }
+
+    @Override
+    public void stop(VmId vm, long id, StopMeans means) {
+        ProcessHandle.of(id)
+                .filter(process -> process.info().command().orElse("").endsWith("/" + program))
+                .filter(process -> process.info()
+                        .arguments()
+                        .flatMap(words -> option(List.of(words), "-uuid"))
+                        .map(VmId::of)
+                        .equals(Optional.of(vm)))
+                .ifPresent(means == StopMeans.DESTROY ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
     }
 
     @Override

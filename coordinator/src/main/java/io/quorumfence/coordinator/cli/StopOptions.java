@@ -1,0 +1,45 @@
+package io.quorumfence.coordinator.cli;
+
+import io.quorumfence.coordinator.config.Spans;
+import io.quorumfence.coordinator.view.Stopping;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** What the commands that stop a VM or the cell share. */
+final class StopOptions {
+    @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
+    @Nullable
+    String cell;
+
+    @Option(names = "--by", paramLabel = "NAME", description = "who does it; default: the current user")
+    private String by = System.getProperty("user.name", "unknown");
+
+    @Option(names = "--why", paramLabel = "TEXT", description = "kept in the audit log")
+    private @Nullable String why;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description = "how long to wait; default: until it is done. The order stays in force afterwards")
+    private @Nullable String wait;
+
+    Stopping.PlainRequest request() {
+        return new Stopping.PlainRequest(by, why);
+    }
+
+    Stopping.TimedRequest request(String deadline) {
+        return new Stopping.TimedRequest(by, why, deadline);
+    }
+
+    /** Call it before the change, so that a wrong time changes nothing. */
+    long waitNs() {
+        return wait == null ? Long.MAX_VALUE : nanos("--wait", wait);
+    }
+
+    static long nanos(String option, String time) {
+        return Spans.parse(time)
+                .map(TimeUnit.NANOSECONDS::convert)
+                .orElseThrow(() -> new CliFault(Exit.USAGE, option + " must be a time such as 90s or 10m"));
+    }
+}

@@ -1,0 +1,142 @@
+package io.quorumfence.coordinator.cli;
+
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.Stopping;
+import io.quorumfence.model.message.RecoveryRefusal;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code qf vm shutdown|stop VM}. */
+final class VmStopCommands {
+    /** For the agent to notice an end, and to report it. */
+    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(3);
+
+    /** The agent tries for this long to destroy a VM. */
+    private static final long DESTROY_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private VmStopCommands() {}
+
+    @Command(
+            name = "shutdown",
+            description = "Asks a VM's guest to shut down. The VM then stays off."
+                    + " Exit code 3 if it keeps running, 4 if it is still shutting down.")
+    static final class ShutDown implements Callable<Integer> {
+        @Mixin
+        private Target target = new Target();
+
+        @Option(
+                names = {"--deadline", "--timeout"},
+                paramLabel = "TIME",
+                description = "how long to keep asking; default 5m")
+        private @Nullable String deadline;
+
+        @Option(
+                names = {"-f", "--force"},
+                description = "the same as qf vm stop")
+        private boolean force;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            if (force && deadline != null) {
+                throw new CliFault(Exit.USAGE, "--force stops the VM at once, and takes no --deadline");
+            }
+            return force ? target.destroy() : target.shutDown(deadline == null ? "5m" : deadline);
+        }
+    }
+
+    @Command(
+            name = "stop",
+            description = "Stops a VM at once, like pulling its plug. The VM then stays off."
+                    + " Exit code 3 if it keeps running, 4 if it is still stopping.")
+    static final class Destroy implements Callable<Integer> {
+        @Mixin
+        private Target target = new Target();
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return target.destroy();
+        }
+    }
+
+    /** The VM, the order and the wait for its end. */
+    static final class Target {
+        @Spec(Spec.Target.MIXEE)
+        @SuppressWarnings("NullAway.Init")
+        private CommandSpec spec;
+
+        @Parameters(index = "0", paramLabel = "VM", description = "UUID or libvirt name")
+        private String name = "";
+
+        @Mixin
+        private StopOptions options = new StopOptions();
+
+        int shutDown(String deadline) throws InterruptedException {
+            return stop(
+                    "/shutdown",
+                    options.request(deadline),
+                    StopOptions.nanos("--deadline", deadline),
+                    "its guest has not shut down within " + deadline + "; qf vm stop " + name + " forces it");
+        }
+
+        int destroy() throws InterruptedException {
+            return stop("/stop", options.request(), DESTROY_NS, "libvirt has not ended it; check it with virsh there");
+        }
+
+        private int stop(String route, Record body, long limitNs, String overdue) throws InterruptedException {
+            Qf qf = RecoveryScreens.root(spec);
+            long waitNs = options.waitNs();
+            String path = "/v1/vms/" + Text.encoded(name) + route + Text.inCell(options.cell);
+            Stopping.VmStop vm = Received.change(qf, path, body, Stopping.VmStop.class, "VM " + name + ": ")
+                    .value();
+            ProgressPace progress = new ProgressPace();
+            for (long begunNs = System.nanoTime(); ; Thread.sleep(MoveWait.LOOK_MS)) {
+                Recovery.CellRecovery cell = MoveWait.look(qf, options.cell);
+                PlannedVm now = cell.vms().stream()
+                        .filter(one -> one.vm().equals(vm.vm()))
+                        .findFirst()
+                        .orElse(null);
+                long waitedNs = System.nanoTime() - begunNs;
+                if (now == null && cell.current()) {
+                    print(qf, vm, "stopped", "is off, and stays off until you start it");
+                    return Exit.OK;
+                }
+                if (now != null && !now.host().equals(vm.host())) {
+                    throw refused(now, "it has moved meanwhile; repeat the command");
+                }
+                if (now != null && cell.current() && waitedNs > limitNs + REPORT_NS) {
+                    throw refused(now, overdue);
+                }
+                if (waitedNs >= Math.min(waitNs, limitNs + DESTROY_NS)) {
+                    print(qf, vm, "stopping", "has not ended yet on " + vm.host() + "; see qf vms");
+                    return Exit.PENDING;
+                }
+                if (now != null && RecoveryRefusal.GUEST_STOPPING.is(now.code())) {
+                    progress.show(qf, List.of(vm.name() + ": " + now.detail()));
+                }
+            }
+        }
+
+        private static CliFault refused(PlannedVm vm, String why) {
+            return new CliFault(
+                    Exit.REFUSED, Text.printable("NOT STOPPED: VM " + vm.name() + " on " + vm.host() + ": " + why));
+        }
+
+        private static void print(Qf qf, Stopping.VmStop vm, String state, String text) {
+            Text.print(
+                    qf,
+                    ApiJson.object(new Stopping.VmStop(vm.vm(), vm.name(), vm.host(), state)),
+                    List.of(state.toUpperCase(Locale.ROOT) + ": VM " + vm.name() + " " + text));
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.recovery.PlannedStop;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Decides which VMs stay down for now because they, or their hosts, were shut down on purpose. */
+final class PlannedWaits {
+    /** Servers differ in how long they boot, and the first one must not get the VMs of all the others. */
+    private static final long BOOT_NS = TimeUnit.MINUTES.toNanos(2);
+
+    private OptionalLong cellUpNs = OptionalLong.empty();
+    private boolean awaitsHosts;
+
+    /** Whether a VM of a cell that was shut down still waits for its host to boot. */
+    boolean awaitsHosts() {
+        return awaitsHosts;
+    }
+
+    void step(Pass pass, boolean isCellStopping) {
+        List<VmEntry> down = pass.catalog.wanted().stream()
+                .filter(entry -> entry.state() != VmEntry.State.RUNNING || pass.facts.mayBeDown(entry))
+                .toList();
+        if (isCellStopping || down.stream().noneMatch(PlannedStop.CELL_SHUTDOWN::marks)) {
+            cellUpNs = OptionalLong.empty();
+        } else if (cellUpNs.isEmpty()) {
+            cellUpNs = OptionalLong.of(pass.nowNs);
+        }
+        Set<VmId> retried = new HashSet<>();
+        down.stream()
+                .filter(entry -> PlannedStop.RETRIED.marks(entry) || PlannedStop.RESTART.marks(entry))
+                .forEach(entry -> addWithItsOthers(pass, entry, retried));
+        awaitsHosts = false;
+        for (VmEntry entry : down) {
+            HostId host = entry.at().host();
+            if (isCellStopping) {
+                park(pass, entry, RecoveryRefusal.CELL_SHUTDOWN, "it starts again when the cell is powered on");
+            } else if (PlannedStop.MAINTENANCE.marks(entry)) {
+                if (!pass.facts.removed().contains(host) && (pass.catalog.isDrained(host) || !isBack(pass, host))) {
+                    park(
+                            pass,
+                            entry,
+                            RecoveryRefusal.MAINTENANCE_STOP,
+                            "it starts again when " + host + " is back in service");
+                }
+            } else if (!retried.contains(entry.vm())) {
+                awaitHost(pass, entry);
+            }
+        }
+    }
+
+    private void awaitHost(Pass pass, VmEntry entry) {
+        HostId host = entry.at().host();
+        if (PlannedStop.CELL_SHUTDOWN.marks(entry)) {
+            if (!isBack(pass, host) && pass.nowNs - cellUpNs.orElseThrow() < BOOT_NS) {
+                awaitsHosts = true;
+                park(pass, entry, RecoveryRefusal.CELL_STARTING, "it waits up to 2 minutes for " + host + " to boot");
+            }
+        } else if (pass.poweredDown.contains(host) && pass.exclusion(entry).isEmpty()) {
+            park(
+                    pass,
+                    entry,
+                    RecoveryRefusal.CELL_POWERING_DOWN,
+                    "most hosts have just been powered off; it restarts after 5 minutes, or when they boot");
+        }
+    }
+
+    /** A retry would do nothing for a VM that starts after another which keeps waiting. */
+    private static void addWithItsOthers(Pass pass, VmEntry entry, Set<VmId> retried) {
+        if (retried.add(entry.vm())) {
+            pass.catalog.dependencies().of(entry.vm()).forEach(other -> addWithItsOthers(pass, other, retried));
+        }
+    }
+
+    private static boolean isBack(Pass pass, HostId host) {
+        HostFindings report = pass.reports.get(host);
+        return report != null
+                && report.capacity.trouble().isEmpty()
+                && pass.facts.host(host).health() == CellFacts.Health.FIT;
+    }
+
+    private static void park(Pass pass, VmEntry entry, RecoveryRefusal code, String detail) {
+        VmOutlook outlook = VmOutlook.of(
+                entry,
+                code == RecoveryRefusal.MAINTENANCE_STOP ? Phase.LEFT_ALONE : Phase.WAITING,
+                code.code(),
+                detail);
+        pass.show(outlook);
+    }
+}

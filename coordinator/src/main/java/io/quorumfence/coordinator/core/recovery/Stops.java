@@ -1,0 +1,152 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.recovery.StopCalls;
+import io.quorumfence.model.recovery.StopCalls.CellOrder;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the orders that stop guests or the cell. The agents keep and carry them out, so any coordinator can pass a
+ * shutdown of the cell on to an agent that has missed it. The planner's thread owns it.
+ */
+public final class Stops {
+    private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private record Heard(StopCalls.Progress progress, long atNs) {
+        Optional<CellOrder> order(long nowNs) {
+            return Optional.ofNullable(progress.cell())
+                    .map(order -> order.withLeft(order.leftMs() - TimeUnit.NANOSECONDS.toMillis(nowNs - atNs)));
+        }
+    }
+
+    private final Map<HostId, Heard> agents = new TreeMap<>();
+    private final Map<HostId, Long> sentNs = new HashMap<>();
+    private final PlannedWaits waits = new PlannedWaits();
+
+    Stops() {}
+
+    /** The last reports stay while no agent answers, which is how a cell that is off looks. */
+    void reported(HostId host, StopCalls.@Nullable Progress progress, long nowNs) {
+        agents.remove(host);
+        agents.values().removeIf(heard -> nowNs - heard.atNs() > FRESH_NS);
+        if (progress != null) {
+            agents.put(host, new Heard(progress, nowNs));
+        }
+    }
+
+    /** The latest order that an agent reports, which may be cancelled. */
+    public Optional<CellOrder> cellOrder(long nowNs) {
+        return agents.values().stream()
+                .flatMap(heard -> heard.order(nowNs).stream())
+                .max(CellOrder.ORDER);
+    }
+
+    public boolean isCellShuttingDown() {
+        return agents.values().stream()
+                .flatMap(heard -> Stream.ofNullable(heard.progress.cell()))
+                .max(CellOrder.ORDER)
+                .filter(order -> !order.cancelled())
+                .isPresent();
+    }
+
+    /** Whether hosts and VMs are down on purpose: from a shutdown of the cell until the hosts have had time to boot. */
+    public boolean isCellOff() {
+        return isCellShuttingDown() || waits.awaitsHosts();
+    }
+
+    public boolean isPoweringOff() {
+        return agents.values().stream().anyMatch(heard -> heard.progress.powersOff());
+    }
+
+    /** The hosts that report this order, or a later one. */
+    public List<HostId> having(CellOrder order) {
+        return agents.entrySet().stream()
+                .filter(host -> has(host.getValue(), order))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static boolean has(Heard heard, CellOrder order) {
+        CellOrder own = heard.progress.cell();
+        return own != null && CellOrder.ORDER.compare(own, order) >= 0;
+    }
+
+    /** False for an older agent. */
+    public boolean takesOrders(HostId host) {
+        return agents.containsKey(host);
+    }
+
+    /** The order for the hosts' present boots. If one is under way, the earlier deadline stands. */
+    public CellOrder nextOrder(Optional<CellFacts> facts, long deadlineMs, String by, long wallMs, long nowNs) {
+        Map<HostId, UUID> boots = new TreeMap<>();
+        facts.ifPresent(known -> known.hosts()
+                .forEach((id, host) -> Optional.ofNullable(host.bootId()).ifPresent(boot -> boots.put(id, boot))));
+        agents.forEach((id, heard) -> boots.put(id, heard.progress.bootId()));
+        facts.ifPresent(known -> boots.keySet().removeAll(known.removed()));
+        Optional<CellOrder> before = cellOrder(nowNs);
+        Optional<CellOrder> sooner = before.filter(order -> !order.cancelled() && order.leftMs() <= deadlineMs);
+        return new CellOrder(
+                Math.max(wallMs, before.map(CellOrder::revision).orElse(0L) + 1),
+                boots.entrySet().stream()
+                        .map(host -> new StopCalls.Boot(host.getKey(), host.getValue()))
+                        .toList(),
+                sooner.map(CellOrder::deadlineMs).orElse(deadlineMs),
+                sooner.map(CellOrder::leftMs).orElse(deadlineMs),
+                false,
+                by);
+    }
+
+    /** Comes before anything is placed, so that nothing moves a guest that is shutting down. */
+    void step(Pass pass) {
+        cellOrder(pass.nowNs).ifPresent(order -> relay(pass, order));
+        boolean isCellStopping = isCellShuttingDown();
+        waits.step(pass, isCellStopping);
+        agents.values().stream()
+                .flatMap(heard -> heard.progress.guests().stream())
+                .filter(asked -> isCellStopping || !asked.restarts())
+                .forEach(asked -> pass.catalog
+                        .vm(asked.vm())
+                        .filter(pass::runs)
+                        .ifPresent(entry -> pass.show(stopping(entry, Phase.RUNNING, asked.trouble()))));
+        if (isCellStopping) {
+            pass.catalog.wanted().stream()
+                    .filter(pass::runs)
+                    .forEach(entry -> pass.show(VmOutlook.of(
+                            entry,
+                            Phase.RUNNING,
+                            RecoveryRefusal.CELL_SHUTDOWN.code(),
+                            "it shuts down after the VMs that start later")));
+        }
+    }
+
+    static VmOutlook stopping(VmEntry entry, Phase phase, String trouble) {
+        return VmOutlook.of(
+                entry,
+                phase,
+                RecoveryRefusal.GUEST_STOPPING.code(),
+                "its guest is being shut down" + (trouble.isEmpty() ? "" : "; libvirt says: " + trouble));
+    }
+
+    private void relay(Pass pass, CellOrder order) {
+        sentNs.values().removeIf(atNs -> pass.nowNs - atNs > REPEAT_NS);
+        agents.forEach((host, heard) -> {
+            if (!has(heard, order)
+                    && order.hosts().contains(new StopCalls.Boot(host, heard.progress.bootId()))
+                    && sentNs.putIfAbsent(host, pass.nowNs) == null) {
+                pass.commands.add(new RecoveryCommand.ShutDownCell(host, order));
+            }
+        });
+    }
+}

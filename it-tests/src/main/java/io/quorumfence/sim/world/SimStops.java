@@ -1,0 +1,114 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.agent.recovery.core.CellShutdown;
+import io.quorumfence.agent.recovery.core.GuestStops;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Stops guests and powers hosts off for the agents' cores, as StopRunner does, and plays the guests' part in that. */
+public final class SimStops {
+    private static final long SHUTDOWN_NS = 3_000 * SimCell.MILLI;
+
+    /** How long each guest takes from the power button to its end, if not 3 s. */
+    public final Map<VmId, Long> shutdownNs = new HashMap<>();
+
+    /** How many presses each guest still ignores. */
+    public final Map<VmId, Integer> ignoredPresses = new HashMap<>();
+
+    /** When each guest was first asked, and when it last ended. */
+    public final Map<VmId, Long> askedNs = new HashMap<>();
+
+    public final Map<VmId, Long> endedNs = new HashMap<>();
+    public final Set<VmId> destroyed = new TreeSet<>();
+
+    /** What systemd does when an agent asks for a power-off. */
+    public Consumer<SimHost> powerOff;
+
+    private record Saved(UUID bootId, List<GuestStops.Pending> guests, CellShutdown.@Nullable Taken cell) {}
+
+    private final SimRecovery recovery;
+    private final Map<HostId, Saved> saved = new HashMap<>();
+
+    SimStops(SimRecovery recovery) {
+        this.recovery = recovery;
+        powerOff = host -> recovery.shutDown(host, true, TimeUnit.DAYS.toNanos(1));
+    }
+
+    void adopt(SimRecoveryProcess process) {
+        Saved found = saved.get(process.host.id);
+        if (found != null && found.bootId.equals(process.host.bootId)) {
+            process.core.stops().adopt(found.guests);
+            Optional.ofNullable(found.cell)
+                    .ifPresent(cell -> process.core.cellShutdown().adopt(cell, process.host.nowNs()));
+        }
+    }
+
+    void tick(SimRecoveryProcess process) {
+        SimHost host = process.host;
+        RecoveryCore core = process.core;
+        RecoveryCore.DueStops due = core.dueStops(process.view(), host.nowNs());
+        saved.put(
+                host.id,
+                new Saved(
+                        host.bootId, core.stops().pending(), core.cellShutdown().taken()));
+        for (GuestStops.Step step : due.steps()) {
+            if (!host.vms.libvirtHangs) {
+                carryOut(
+                        host,
+                        step,
+                        core.stops().pending().stream()
+                                .anyMatch(stop -> stop.order().vm().equals(step.vm())
+                                        && stop.order().plan() == null));
+            }
+            core.stops().done(step, "", host.nowNs());
+        }
+        if (due.powersOff()) {
+            powerOff.accept(host);
+        }
+    }
+
+    private void carryOut(SimHost host, GuestStops.Step step, boolean byOwner) {
+        VmId vm = step.vm();
+        host.note(step.toString());
+        switch (step.means()) {
+            case POWER_BUTTON -> {
+                askedNs.putIfAbsent(vm, host.cell.time.nowNs());
+                if (ignoredPresses.merge(vm, -1, Integer::sum) < 0) {
+                    host.after(shutdownNs.getOrDefault(vm, SHUTDOWN_NS), () -> end(host, step, byOwner));
+                }
+            }
+            case DESTROY -> {
+                destroyed.add(vm);
+                end(host, step, byOwner);
+            }
+            case ABORT_MIGRATION ->
+                recovery.links.transfers.stream()
+                        .filter(transfer -> transfer.from == host && transfer.vm.equals(vm))
+                        .toList()
+                        .forEach(SimTransfer::abort);
+            case GUEST_AGENT -> {}
+        }
+    }
+
+    private void end(SimHost host, GuestStops.Step step, boolean byOwner) {
+        if (host.vms.isRunning(step.vm()) && host.vms.domainId(step.vm()) == step.id()) {
+            endedNs.put(step.vm(), host.cell.time.nowNs());
+            if (byOwner) {
+                host.vms.stop(step.vm());
+            } else {
+                host.vms.stopForRestart(step.vm());
+            }
+        }
+    }
+}
