@@ -33,6 +33,7 @@ final class Verbs {
         SshVerbs.addTo(verbs);
         CallerVerbs.addTo(verbs);
         RecoveryVerbs.addTo(verbs);
+        PlacementVerbs.addTo(verbs);
         verbs.put("checkpoint", Checkpoint::read);
         CephVerbs.addTo(verbs);
         verbs.put("random-commands", RandomCommandsVerb::read);
