@@ -203,7 +203,7 @@ public final class CellConditions {
                 coordinators.count(outlook).orElse(null),
                 mode(recovery),
                 recovery.map(PlannedVms::migrations).orElse(List.of()));
-        return new CellPicture(view, status, health.problems(), hosts, vms, names);
+        return new CellPicture(view, status, health.problems(), hosts, vms, names, PlannedWork.stopped(catalog));
     }
 
     private List<Alert> raised(
@@ -234,6 +234,7 @@ public final class CellConditions {
             List<VmCondition> vms) {
         return Stream.of(
                         damage.stream().limit(1).map(Alert::text),
+                        Headlines.ofCellShutdown(vms).stream(),
                         view.hold().text().stream(),
                         Headlines.summary(incidents, hosts, VmCounts.of(vms)).stream(),
                         Headlines.ofMigrations(vms).stream(),

@@ -9,6 +9,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.VmNames;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * One cell at one moment. Status, explanations, the live page, metrics and events all show this.
@@ -16,6 +17,7 @@ import java.util.Map;
  * @param problems one line for each reason why the cell is not healthy
  * @param hosts also those that were removed
  * @param vms all that are not stopped, by host and name
+ * @param plannedStops the VMs that are down because they, their host or the cell was shut down in order
  */
 public record CellPicture(
         CellView view,
@@ -23,4 +25,15 @@ public record CellPicture(
         List<String> problems,
         Map<HostId, HostCondition> hosts,
         Map<VmId, VmCondition> vms,
-        VmNames names) {}
+        VmNames names,
+        Set<String> plannedStops) {
+    public CellPicture(
+            CellView view,
+            CellStatus status,
+            List<String> problems,
+            Map<HostId, HostCondition> hosts,
+            Map<VmId, VmCondition> vms,
+            VmNames names) {
+        this(view, status, problems, hosts, vms, names, Set.of());
+    }
+}

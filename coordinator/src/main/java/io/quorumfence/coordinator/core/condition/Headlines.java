@@ -154,6 +154,12 @@ final class Headlines {
         return List.of(ofHosts + " " + (vms.total() == 0 ? "No host lists a VM." : clauses.sentence()));
     }
 
+    static Optional<String> ofCellShutdown(List<VmCondition> vms) {
+        return Optional.of(RecoveryRefusal.CELL_SHUTDOWN)
+                .filter(why -> vms.stream().anyMatch(vm -> why.is(vm.code())))
+                .map(RecoveryRefusal::sentence);
+    }
+
     /** Names the VMs whose migration makes the cell degraded. */
     static List<String> ofMigrations(List<VmCondition> vms) {
         return Stream.concat(

@@ -13,10 +13,13 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,15 @@ final class PlannedWork {
         return catalog.drain(host)
                 .filter(drain -> drain.drained() && drain.why().equals(RebootRound.WHY))
                 .isPresent();
+    }
+
+    /** The UUIDs of the VMs that await a restart after an orderly shutdown. */
+    static Set<String> stopped(Catalog catalog) {
+        return catalog.wanted().stream()
+                .filter(entry -> entry.state() == VmEntry.State.LOST
+                        && catalog.origin(entry).leavesForMaintenance(entry))
+                .map(entry -> entry.vm().toString())
+                .collect(Collectors.toSet());
     }
 
     /** False if the event is no report of {@code qf cell reboot}. */

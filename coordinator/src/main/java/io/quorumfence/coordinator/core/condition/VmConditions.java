@@ -46,6 +46,8 @@ final class VmConditions {
             ApiRefusal.RECOVERY_OFF.code(),
             RecoveryRefusal.RESTART_OFF.code(),
             RecoveryRefusal.MODE_MANUAL.code(),
+            RecoveryRefusal.CELL_SHUTDOWN.code(),
+            RecoveryRefusal.MAINTENANCE_STOP.code(),
             RecoveryRefusal.CLOUD_NO_HA.code(),
             StartRefusal.VM_NOT_PROTECTED.code());
 
@@ -301,7 +303,10 @@ final class VmConditions {
             VmState state = host.answers() ? VmState.DOWN : VmState.UNKNOWN;
             return condition(vm, state, host.host(), null, VmReasons.notProtected(host.host()));
         }
-        if (outlook != null && staysDown(outlook)) {
+        if (outlook != null
+                && (staysDown(outlook)
+                        || RecoveryRefusal.CELL_POWERING_DOWN.is(outlook.code())
+                        || RecoveryRefusal.CELL_SHUTDOWN.is(outlook.code()))) {
             return condition(vm, VmState.DOWN, host.host(), null, reasons.of(vm, outlook));
         }
         if (recovery.filter(VmConditions::restarts).isPresent()) {

@@ -173,7 +173,7 @@ final class VmReasons {
 
     /** A clause may begin with a name or a path, which keeps its case. */
     private static String sentence(String clause) {
-        boolean isWord = Stream.of("it ", "its ", "the ", "each ", "a ", "no ", "starts ", "other ")
+        boolean isWord = Stream.of("it ", "its ", "the ", "each ", "a ", "no ", "starts ", "most ", "other ")
                 .anyMatch(clause::startsWith);
         return Phrases.ended(isWord ? Character.toUpperCase(clause.charAt(0)) + clause.substring(1) : clause);
     }

@@ -16,6 +16,7 @@ import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param alerts with those that the status shows elsewhere: the hold, and VMs at risk
  * @param shuttingDown the hosts whose last answer announced a shutdown
  * @param unwritten the VMs that have just started, and have yet to complete a write
+ * @param plannedStops as in {@link CellPicture}
  */
 public record CellReport(
         List<Incident> incidents,
@@ -39,7 +41,19 @@ public record CellReport(
         List<VmCondition> vms,
         List<Alert> alerts,
         Set<String> shuttingDown,
-        Set<String> unwritten) {
+        Set<String> unwritten,
+        Set<String> plannedStops) {
+    public CellReport(
+            List<Incident> incidents,
+            List<HostCondition> hosts,
+            Set<String> answering,
+            List<VmCondition> vms,
+            List<Alert> alerts,
+            Set<String> shuttingDown,
+            Set<String> unwritten) {
+        this(incidents, hosts, answering, vms, alerts, shuttingDown, unwritten, Set.of());
+    }
+
     public CellReport(
             List<Incident> incidents,
             List<HostCondition> hosts,
@@ -95,7 +109,8 @@ public record CellReport(
                         .flatMap(status -> status.own().vms().stream())
                         .filter(OwnVms.OwnVm::awaitsWrite)
                         .map(vm -> vm.vm().toString())
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                picture.plannedStops());
     }
 
     /** A coordinator that is cut off would otherwise report all other hosts as failed. */
@@ -116,6 +131,13 @@ public record CellReport(
     /** When hosts shut down together, no agent may be left to show that in the record. */
     boolean isPoweredDown() {
         return shuttingDown.containsAll(silent()) && vms.stream().allMatch(VmDrafts::runs);
+    }
+
+    /** From {@code qf cell shutdown} until the hosts have had their time to boot. */
+    boolean isOffOnPurpose() {
+        return vms.stream()
+                .anyMatch(vm ->
+                        RecoveryRefusal.CELL_SHUTDOWN.is(vm.code()) || RecoveryRefusal.CELL_STARTING.is(vm.code()));
     }
 
     Optional<HostCondition> host(String name) {

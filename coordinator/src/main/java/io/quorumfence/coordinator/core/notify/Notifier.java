@@ -198,6 +198,9 @@ public final class Notifier {
 
     private List<Draft> drafts(Moment now) {
         restarts.observe(now, awakeNs);
+        if (now.cell().isOffOnPurpose()) {
+            return List.of();
+        }
         if (!seesCell()) {
             return AlertDrafts.unreachable(self.coordinator(), now);
         }

@@ -52,6 +52,7 @@ final class RestartDrafts {
         }
         stops.values().removeIf(stop -> nowNs - stop.seenNs() > KEPT_NS);
         explained.addAll(stoppedOn(hosts::contains));
+        explained.addAll(now.cell().plannedStops());
         explained.retainAll(stops.keySet());
     }
 

@@ -18,12 +18,6 @@ final class PlannedWaits {
     private static final long BOOT_NS = TimeUnit.MINUTES.toNanos(2);
 
     private OptionalLong cellUpNs = OptionalLong.empty();
-    private boolean awaitsHosts;
-
-    /** Whether a VM of a cell that was shut down still waits for its host to boot. */
-    boolean awaitsHosts() {
-        return awaitsHosts;
-    }
 
     void step(Pass pass, boolean isCellStopping) {
         List<VmEntry> down = pass.catalog.wanted().stream()
@@ -38,7 +32,6 @@ final class PlannedWaits {
         down.stream()
                 .filter(entry -> PlannedStop.RETRIED.marks(entry) || PlannedStop.RESTART.marks(entry))
                 .forEach(entry -> addWithItsOthers(pass, entry, retried));
-        awaitsHosts = false;
         for (VmEntry entry : down) {
             HostId host = entry.at().host();
             if (isCellStopping) {
@@ -61,7 +54,6 @@ final class PlannedWaits {
         HostId host = entry.at().host();
         if (PlannedStop.CELL_SHUTDOWN.marks(entry)) {
             if (!isBack(pass, host) && pass.nowNs - cellUpNs.orElseThrow() < BOOT_NS) {
-                awaitsHosts = true;
                 park(pass, entry, RecoveryRefusal.CELL_STARTING, "it waits up to 2 minutes for " + host + " to boot");
             }
         } else if (pass.poweredDown.contains(host) && pass.exclusion(entry).isEmpty()) {

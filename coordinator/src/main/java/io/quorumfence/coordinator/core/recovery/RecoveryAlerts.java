@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core.recovery;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.recovery.RecoveryCalls.Notice;
 import java.util.ArrayList;
@@ -33,6 +34,9 @@ final class RecoveryAlerts {
         Set<VmId> waiting = new HashSet<>();
         Set<VmId> atRisk = new HashSet<>();
         for (VmOutlook vm : pass.outlooks.values()) {
+            if (RecoveryRefusal.CELL_SHUTDOWN.is(vm.code()) || RecoveryRefusal.CELL_STARTING.is(vm.code())) {
+                continue;
+            }
             AlertCode alert = switch (vm.phase()) {
                 case HELD -> AlertCode.RECOVERY_HELD;
                 case RUNNING -> {
@@ -48,8 +52,9 @@ final class RecoveryAlerts {
                 case BLOCKED, WAITING, STARTING -> {
                     waiting.add(vm.vm());
                     long waitedNs = pass.nowNs - sinceNs.computeIfAbsent(vm.vm(), id -> pass.nowNs);
-                    boolean queued =
-                            StartRefusal.THROTTLED.is(vm.code()) || vm.code().equals(StartOrder.CODE);
+                    boolean queued = StartRefusal.THROTTLED.is(vm.code())
+                            || vm.code().equals(StartOrder.CODE)
+                            || RecoveryRefusal.GUEST_STOPPING.is(vm.code());
                     yield !queued && waitedNs > (vm.phase() == Phase.BLOCKED ? BLOCKED_NS : OVERDUE_NS)
                             ? AlertCode.RECOVERY_BLOCKED
                             : null;

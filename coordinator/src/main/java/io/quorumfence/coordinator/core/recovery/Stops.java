@@ -61,11 +61,6 @@ public final class Stops {
                 .isPresent();
     }
 
-    /** Whether hosts and VMs are down on purpose: from a shutdown of the cell until the hosts have had time to boot. */
-    public boolean isCellOff() {
-        return isCellShuttingDown() || waits.awaitsHosts();
-    }
-
     public boolean isPoweringOff() {
         return agents.values().stream().anyMatch(heard -> heard.progress.powersOff());
     }
@@ -115,7 +110,7 @@ public final class Stops {
         waits.step(pass, isCellStopping);
         agents.values().stream()
                 .flatMap(heard -> heard.progress.guests().stream())
-                .filter(asked -> isCellStopping || !asked.restarts())
+                .filter(asked -> !isCellStopping && !asked.restarts())
                 .forEach(asked -> pass.catalog
                         .vm(asked.vm())
                         .filter(pass::runs)
@@ -127,8 +122,18 @@ public final class Stops {
                             entry,
                             Phase.RUNNING,
                             RecoveryRefusal.CELL_SHUTDOWN.code(),
-                            "it shuts down after the VMs that start later")));
+                            asked(entry).isPresent()
+                                    ? "its guest is being shut down"
+                                    : "it shuts down after the VMs that start later")));
         }
+    }
+
+    /** What the VM's agent reports of an order to stop it. */
+    Optional<StopCalls.Asked> asked(VmEntry entry) {
+        return Stream.ofNullable(agents.get(entry.at().host()))
+                .flatMap(heard -> heard.progress.guests().stream())
+                .filter(guest -> guest.vm().equals(entry.vm()))
+                .findFirst();
     }
 
     static VmOutlook stopping(VmEntry entry, Phase phase, String trouble) {

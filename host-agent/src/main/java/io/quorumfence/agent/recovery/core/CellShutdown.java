@@ -32,7 +32,6 @@ public final class CellShutdown {
     private final StopCalls.Boot self;
     private final HostCatalog catalog;
     private final VmTracker tracker;
-    private final OwnerActs acts;
     private final Jobs jobs;
     private final GuestStops stops;
     private @Nullable Taken taken;
@@ -41,12 +40,10 @@ public final class CellShutdown {
     private long giveUpNs;
     private long repeatNs;
 
-    CellShutdown(
-            StopCalls.Boot self, HostCatalog catalog, VmTracker tracker, OwnerActs acts, Jobs jobs, GuestStops stops) {
+    CellShutdown(StopCalls.Boot self, HostCatalog catalog, VmTracker tracker, Jobs jobs, GuestStops stops) {
         this.self = self;
         this.catalog = catalog;
         this.tracker = tracker;
-        this.acts = acts;
         this.jobs = jobs;
         this.stops = stops;
     }
@@ -106,7 +103,9 @@ public final class CellShutdown {
             adopt(new Taken(now.order.cancellation(), now.deadlineNs), nowNs);
             return false;
         }
-        Predicate<VmEntry> runs = entry -> entry.state() == VmEntry.State.RUNNING && !acts.isDown(entry, cell);
+        // A host that is only suspected may still run its guests.
+        Predicate<VmEntry> runs = entry ->
+                tracker.runsHere(entry) || (entry.state() == VmEntry.State.RUNNING && !cell.isOver(entry.at()));
         stopGuests(now, runs, nowNs);
         if (!jobs.starting.isEmpty() || catalog.entries().wanted().stream().anyMatch(runs)) {
             busyNs = nowNs;

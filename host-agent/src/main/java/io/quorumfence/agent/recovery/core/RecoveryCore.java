@@ -57,7 +57,7 @@ public final class RecoveryCore {
         disks = new DiskGuard(self, bootId, catalog, tracker, jobs);
         starter = new VmStarter(self, catalog, tracker, stored, acts, disks, jobs);
         stops = new GuestStops(catalog, tracker, jobs);
-        cellShutdown = new CellShutdown(new StopCalls.Boot(self, bootId), catalog, tracker, acts, jobs, stops);
+        cellShutdown = new CellShutdown(new StopCalls.Boot(self, bootId), catalog, tracker, jobs, stops);
         shutdown = new HostShutdown(catalog, tracker, jobs, cellShutdown);
         mover = new VmMover(catalog, tracker, jobs, checks, shutdown);
         guests = new Guests(self, catalog, tracker, jobs);
