@@ -12,6 +12,7 @@ import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.SimPlanner;
 import io.quorumfence.sim.world.SimRecovery;
+import io.quorumfence.sim.world.SimReports;
 import io.quorumfence.sim.world.SimStops;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,8 @@ final class StopAttacks {
                 attack("stop-crashing-guest", "qemu crashes while its guest shuts down", StopAttacks::crashes),
                 attack("stop-of-earlier-run", "an order arrives after a restart", StopAttacks::earlierRun),
                 attack("cell-shutdown-in-order", "a chain of VMs, and a host that stays dead", StopAttacks::inOrder),
+                attack("cell-shutdown-is-quiet", "a coordinator watches from outside", StopAttacks::quiet),
+                attack("cell-start-is-quiet", "a new coordinator starts the VMs", StopAttacks::quietStart),
                 attack("cell-shutdown-by-priority", "the VMs differ in priority", StopAttacks::byPriority),
                 attack("cell-shutdown-alone", "the coordinator dies, and an agent restarts", StopAttacks::alone),
                 attack("cell-shutdown-relayed", "only one agent gets the order", StopAttacks::relayed),
@@ -123,6 +126,41 @@ final class StopAttacks {
                 "the VMs start out of order");
         cell.h(1).powerOn();
         cell.within(60_000, () -> cell.h(1).vms.isRunning(VM), "the VM does not return");
+    }
+
+    /** The coordinator runs elsewhere, and the cell stays off over a weekend. */
+    private void quiet() {
+        SimReports reports = new SimReports(stage.cell, coordinator);
+        stops.shutdownNs.put(VM, 40_000 * SimCell.MILLI);
+        cell.run(20_000);
+        shutDown();
+        mustPowerOff(DEADLINE_MS);
+        reports.skip(Duration.ofDays(2));
+        cell.run(240_000);
+        mustComeBackHome();
+        cell.run(60_000);
+        must(alarms(reports).isEmpty(), "receivers are told: " + alarms(reports));
+    }
+
+    /** The coordinators go down with their hosts, and know nothing of the shutdown afterwards. */
+    private void quietStart() {
+        shutDown();
+        mustPowerOff(DEADLINE_MS);
+        coordinator.kill();
+        stage.cell.hosts().forEach(SimHost::powerOn);
+        cell.run(30_000);
+        recovery.checkDelayNs = 3_000 * SimCell.MILLI;
+        coordinator = recovery.startCoordinator();
+        SimReports reports = new SimReports(stage.cell, coordinator);
+        cell.mustHaveStarted(3, 90_000);
+        must(alarms(reports).isEmpty(), "receivers are told: " + alarms(reports));
+    }
+
+    static List<String> alarms(SimReports reports) {
+        return reports.notices.stream()
+                .filter(notice -> !notice.topic().severity().equals("info"))
+                .map(notice -> notice.content().title())
+                .toList();
     }
 
     private void byPriority() {
@@ -241,13 +279,19 @@ final class StopAttacks {
     }
 
     private void retry() {
+        SimReports reports = new SimReports(stage.cell, coordinator);
         recovery.guests.policies.put(vmOf(2), after(1));
         cell.run(3_000);
         for (int host = 1; host <= 2; host++) {
             stops.powerOff.accept(cell.h(host));
         }
+        cell.within(10_000, () -> cell.h(1).tmpfs.isShuttingDown && cell.h(2).tmpfs.isShuttingDown, "a host stays on");
+        IntStream.rangeClosed(1, 2).forEach(host -> cell.h(host).vms.stopForShutdown(vmOf(host)));
         cell.mustHaveStarted(0, 60_000);
         cell.mustShow("waiting cell-powering-down");
+        must(
+                reports.status().vmCounts().down() == 2 && alarms(reports).equals(List.of("2 VMs are down")),
+                "the outage is reported as " + alarms(reports));
         coordinator.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(vmOf(2))));
         mustAllRun(20_000);
     }
