@@ -38,13 +38,14 @@ final class HealthMutants {
                         .shownBy("uplink-no-better-host"),
                 planner("all-hosts-leave-at-once", "Drains", "leaving.isEmpty() || leaving.contains(source)", "true")
                         .shownBy("uplinks-down-on-two"),
-                planner("degraded-host-gets-vms", "Placer", "REFUSALS_PER_FAULT = 4", "REFUSALS_PER_FAULT = 0")
+                planner("degraded-host-gets-vms", "HostOrder", "REFUSALS_PER_FAULT = 4", "REFUSALS_PER_FAULT = 0")
                         .shownBy("health-avoid"),
                 planner(
                                 "degraded-host-restarts-nothing",
                                 "Placer",
-                                ".or(() -> crowded(entry, host, isOwn))",
-                                ".or(() -> vitals(host).newFault(entry, new HostVitals(null)))")
+                                ".or(() -> move == Kind.MIGRATION",
+                                ".or(() -> vitals(host).newFault(entry, new HostVitals(null)))"
+                                        + ".or(() -> move == Kind.MIGRATION")
                         .shownBy("uplinks-down"),
                 planner("drain-ignores-faults", "HostVitals", "!source.grade(check.subject()).isFaulty()", "false")
                         .shownBy("drain-to-degraded"));

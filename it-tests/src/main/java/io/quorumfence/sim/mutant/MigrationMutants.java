@@ -11,11 +11,7 @@ final class MigrationMutants {
 
     static List<Mutant> all() {
         return List.of(
-                planner(
-                                "aborted-vm-tries-next-host",
-                                "Drains",
-                                "return Aborts.latest(entry).isPresent()",
-                                "return false")
+                planner("aborted-vm-tries-next-host", "Drains", "return Aborts.latest(entry).isEmpty()", "return true")
                         .shownBy("migration-aborted-by-hand"),
                 planner("aborted-evacuation-goes-on", "Drains", "&& !Aborts.barEvacuation(pass, entry)", "")
                         .shownBy("busy-guest-on-degraded-host"),

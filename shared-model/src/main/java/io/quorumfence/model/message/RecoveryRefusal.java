@@ -151,7 +151,19 @@ public enum RecoveryRefusal implements RefusalCode {
     CELL_STARTING(
             "cell-starting",
             "The cell was shut down, and the VM's host gets 2 minutes to boot.",
-            "No action is needed. To start it on another host now, run qf vm retry VM.");
+            "No action is needed. To start it on another host now, run qf vm retry VM."),
+    CRASH_PAUSE(
+            "crash-pause",
+            "The VM has crashed again, and restarts after a pause.",
+            "No action is needed. Its log in /var/log/libvirt/qemu may show the cause."),
+    RULE_BROKEN(
+            "rule-broken",
+            "The VM runs against a strict placement rule.",
+            "Run qf cell balance, or change the rule with qf vm policy VM."),
+    RULE_YIELDED(
+            "rule-yielded",
+            "The VM shares a host with its spread group, or runs on no preferred host.",
+            "Run qf cell balance when the hosts are in service.");
 
     private final String code;
     private final String sentence;

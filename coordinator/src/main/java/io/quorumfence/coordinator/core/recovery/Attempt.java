@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Attempt {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int FREQUENT_TRIES = 30;
+    private static final int CRASH_DOUBLINGS_MAX = 6;
     private static final long OWN_HOST_NS = 10 * SECOND_NS;
 
     final long run;
@@ -33,6 +34,7 @@ final class Attempt {
     String detail = "";
 
     private long ownHostSinceNs = Long.MAX_VALUE;
+    private long crashSeenNs = Long.MAX_VALUE;
     private int refusedInARow;
     private int failuresSeen;
     private long askNs = Long.MIN_VALUE;
@@ -77,6 +79,19 @@ final class Attempt {
             retryNs = nowNs + (failures > FREQUENT_TRIES ? 30 : Math.min(failures, 5)) * SECOND_NS;
             failuresSeen = failures;
         }
+    }
+
+    /** Why a VM that has crashed again does not start yet. The pause doubles with each crash, from 2 s to 64 s. */
+    Optional<String> crashPause(VmEntry entry, long nowNs) {
+        if (entry.state() != VmEntry.State.CRASHED || entry.crashes() < 2) {
+            return Optional.empty();
+        }
+        crashSeenNs = Math.min(crashSeenNs, nowNs);
+        int seconds = 1 << Math.min(entry.crashes() - 1, CRASH_DOUBLINGS_MAX);
+        return nowNs - crashSeenNs < seconds * SECOND_NS
+                ? Optional.of(
+                        "it crashed " + entry.crashes() + " times in a row, so it restarts after " + seconds + " s")
+                : Optional.empty();
     }
 
     /** Whether to go on waiting for the VM's own host, which has just booted. */

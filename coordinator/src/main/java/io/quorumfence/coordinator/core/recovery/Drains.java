@@ -15,7 +15,6 @@ import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,11 +86,12 @@ final class Drains {
         List<VmEntry> open = leaving.stream()
                 .filter(entry -> !pass.outlooks.containsKey(entry.vm()))
                 .toList();
+        // A VM that a shutdown leaves behind needs the room for its restart.
+        Map<VmId, HostId> destinations = pass.placer.place(demands(open));
         List<VmEntry> due = new ArrayList<>(open);
         pass.shuttingDown.forEach((host, wait) -> {
             List<VmEntry> movable = open.stream()
-                    .filter(entry -> entry.at().host().equals(host)
-                            && destination(pass, entry).isPresent())
+                    .filter(entry -> entry.at().host().equals(host) && destinations.containsKey(entry.vm()))
                     .toList();
             ShutdownQueue queue = new ShutdownQueue(pass, host, wait, movable);
             due.removeAll(movable);
@@ -103,14 +103,10 @@ final class Drains {
                         && Aborts.latest(entry).isEmpty())
                 .filter(entry -> !pass.outlooks.containsKey(entry.vm()) || pass.isMigrating(entry))
                 .toList());
-        Map<VmId, HostId> destinations = new HashMap<>();
         for (VmEntry entry : open) {
-            // A VM that a shutdown leaves behind needs the room for its restart.
-            destination(pass, entry).ifPresent(host -> {
-                ports.objection(pass, entry, host).ifPresent(why -> pass.show(queued(entry, why)));
-                pass.placer.reserve(entry, host);
-                destinations.put(entry.vm(), host);
-            });
+            Optional.ofNullable(destinations.get(entry.vm()))
+                    .flatMap(host -> ports.objection(pass, entry, host))
+                    .ifPresent(why -> pass.show(queued(entry, why)));
         }
         begin(pass, due, destinations);
     }
@@ -131,22 +127,35 @@ final class Drains {
         due.stream().sorted(pass.smallestFirst()).forEach(attempt);
     }
 
-    private static Optional<HostId> destination(Pass pass, VmEntry entry) {
-        return Aborts.latest(entry).isPresent()
-                ? Optional.empty()
-                : pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of());
+    private static List<Demand> demands(List<VmEntry> leaving) {
+        return leaving.stream()
+                .filter(Drains::isNotAborted)
+                .map(Demand::migration)
+                .toList();
+    }
+
+    private static boolean isNotAborted(VmEntry entry) {
+        return Aborts.latest(entry).isEmpty();
     }
 
     /** Where a drain of the host would put its VMs. */
     static List<VmOutlook> plan(Pass pass, HostId host) {
-        for (VmEntry entry :
-                pass.inOrder(vm -> vm.at().host().equals(host) && pass.runs(vm) && !pass.isMigrating(vm))) {
-            // A drain begins by forgetting failed migrations.
-            Optional<HostId> destination = pass.placer.elsewhere(entry.cleared());
-            destination.ifPresent(other -> pass.placer.reserve(entry, other));
-            pass.show(destination
+        // A drain begins by forgetting failed migrations. It shares the room with the drains that have begun.
+        List<VmEntry> leaving = pass
+                .inOrder(vm -> (vm.at().host().equals(host)
+                                || pass.isBeingEmptied(vm.at().host()))
+                        && pass.runs(vm)
+                        && !pass.isMigrating(vm))
+                .stream()
+                .map(vm -> vm.at().host().equals(host) ? vm.cleared() : vm)
+                .toList();
+        Map<VmId, HostId> destinations = pass.placer.place(demands(leaving).stream()
+                .map(demand -> demand.onlyTo(other -> !other.equals(host)))
+                .toList());
+        for (VmEntry entry : leaving) {
+            pass.show(Optional.ofNullable(destinations.get(entry.vm()))
                     .map(VmOutlook.of(entry, Phase.MIGRATING, "", "")::to)
-                    .orElseGet(() -> unmoved(pass, entry.cleared())));
+                    .orElseGet(() -> unmoved(pass, entry)));
         }
         pass.showUnknown(host);
         return pass.outlooks.values().stream()
@@ -202,8 +211,11 @@ final class Drains {
             if (!pass.placer.vitals(source).isOutdoneBy(all)) {
                 continue;
             }
-            for (VmEntry entry : pass.inOrder(entry -> entry.at().host().equals(source) && mayLeave(pass, entry))) {
-                Optional<HostId> refuge = pass.placer.refuge(entry);
+            List<VmEntry> affected = pass.inOrder(entry -> entry.at().host().equals(source) && mayLeave(pass, entry));
+            Map<VmId, HostId> refuges = pass.placer.choose(
+                    affected.stream().map(entry -> refuge(pass, entry)).toList());
+            for (VmEntry entry : affected) {
+                Optional<HostId> refuge = Optional.ofNullable(refuges.get(entry.vm()));
                 if (refuge.isPresent() && (leaving.isEmpty() || leaving.contains(source))) {
                     move(pass, entry, refuge, Need.LEAVE).ifPresent(pass::show);
                     if (sent.containsKey(entry.vm())) {
@@ -214,6 +226,15 @@ final class Drains {
                 }
             }
         }
+    }
+
+    /** Asks for a host on which the VM, or another of its keep-together group, is known to be better off. */
+    private static Demand refuge(Pass pass, VmEntry entry) {
+        HostVitals source = pass.placer.vitals(entry.at().host());
+        List<VmEntry> group = pass.withPartners(entry);
+        return Demand.migration(entry)
+                .onlyTo(host ->
+                        group.stream().anyMatch(vm -> pass.placer.vitals(host).isBetterThan(source, vm)));
     }
 
     /** Also after the last try, and when the fault is over: the reservation would delay a restart. */
@@ -312,7 +333,7 @@ final class Drains {
 
     private void underWay(Pass pass, VmEntry entry, HostId destination) {
         underWayNs.put(entry.vm(), pass.nowNs);
-        pass.placer.reserve(entry, destination);
+        pass.placer.cell.reserve(entry, VmFailure.Kind.MIGRATION, destination);
         pass.show(VmOutlook.of(entry, Phase.MIGRATING, "", "").to(destination));
     }
 

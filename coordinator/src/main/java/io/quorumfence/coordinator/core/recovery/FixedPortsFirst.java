@@ -48,7 +48,7 @@ final class FixedPortsFirst {
         if (rivals.isEmpty() || Port.of(entry).stream().noneMatch(port -> port.kind() == Port.Kind.AUTOMATIC)) {
             return Optional.empty();
         }
-        int end = FIRST_AUTOMATIC + PORTS_PER_VM * (pass.placer.vmsOn(host) + 1);
+        int end = FIRST_AUTOMATIC + PORTS_PER_VM * (pass.placer.cell.vmsOn(host) + 1);
         List<Rival> inReach = rivals.stream()
                 .filter(rival -> rival.port >= FIRST_AUTOMATIC && rival.port < end)
                 .toList();
@@ -56,7 +56,8 @@ final class FixedPortsFirst {
             return Optional.empty();
         }
         return inReach.stream()
-                .filter(rival -> pass.placer.objection(rival.entry, move, host).isEmpty())
+                .filter(rival -> host.equals(pass.placer.placed().get(rival.entry.vm()))
+                        || pass.placer.objection(rival.entry, move, host).isEmpty())
                 .findFirst()
                 .map(rival ->
                         "VM " + rival.entry.profile().name() + " goes first, because it needs port " + rival.port);

@@ -3,7 +3,6 @@ package io.quorumfence.coordinator.core.recovery;
 import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.model.recovery.HugePages.Pool;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,39 +20,78 @@ final class HostMemory {
     /**
      * The memory of one VM.
      *
+     * @param totalMiB counts against the commit limit
+     * @param nowMiB counts against the available memory; a balloon can make it less than the total
      * @param hugeMiB the share in huge pages, by page size in KiB
      */
-    record Need(long totalMiB, Map<Long, Long> hugeMiB) {}
+    record Need(long totalMiB, long nowMiB, Map<Long, Long> hugeMiB) {
+        Need plus(Need other) {
+            return new Need(totalMiB + other.totalMiB, nowMiB + other.nowMiB, sum(hugeMiB, other.hugeMiB, 1));
+        }
+    }
 
-    private final RecoverySettings settings;
     private final @Nullable HugePages huge;
-    private final long ordinaryTotalMiB;
-    private final Map<Long, Long> hugeCommittedMiB = new HashMap<>();
-    private final Map<Long, Long> hugeArrivingMiB = new HashMap<>();
+    private final long limitMiB;
+    private Map<Long, Long> hugeCommittedMiB = Map.of();
+    private Map<Long, Long> hugeArrivingMiB = Map.of();
     private long committedMiB;
     private long availableMiB;
 
     HostMemory(RecoverySettings settings, Capacity capacity) {
-        this.settings = settings;
+
         huge = capacity.survey() == null ? null : capacity.survey().hugePages();
-        ordinaryTotalMiB =
-                capacity.totalMiB() - pools().stream().mapToLong(Pool::totalMiB).sum();
+        limitMiB = settings.commitLimitMiB(
+                capacity.totalMiB() - pools().stream().mapToLong(Pool::totalMiB).sum());
         availableMiB = capacity.availableMiB()
                 - pools().stream().mapToLong(Pool::freeMiB).sum();
+    }
+
+    private HostMemory(HostMemory other) {
+        huge = other.huge;
+        limitMiB = other.limitMiB;
+        hugeCommittedMiB = other.hugeCommittedMiB;
+        hugeArrivingMiB = other.hugeArrivingMiB;
+        committedMiB = other.committedMiB;
+        availableMiB = other.availableMiB;
+    }
+
+    /** A copy that also expects this VM. */
+    HostMemory with(Need vm) {
+        HostMemory copy = new HostMemory(this);
+        copy.expects(vm);
+        return copy;
+    }
+
+    /** Keeps free what a VM that has just arrived has not touched yet. */
+    void grows(Need vm, long usedMiB) {
+        availableMiB -= Math.max(0, ordinaryNowMiB(vm) - usedMiB);
+    }
+
+    /** Counts a VM of this host on another one instead. */
+    void handOver(Need vm, HostMemory destination) {
+        count(vm, -1);
+        destination.count(vm, 1);
+    }
+
+    private void count(Need vm, int sign) {
+        committedMiB += sign * ordinaryMiB(vm);
+        availableMiB -= sign * ordinaryNowMiB(vm);
+        hugeCommittedMiB = sum(hugeCommittedMiB, hugeMiB(vm), sign);
+        hugeArrivingMiB = sum(hugeArrivingMiB, hugeMiB(vm), sign);
     }
 
     /** Counts a VM whose memory the host's report already shows as used. */
     void runs(Need vm) {
         committedMiB += ordinaryMiB(vm);
-        hugeMiB(vm).forEach((size, neededMiB) -> hugeCommittedMiB.merge(size, neededMiB, Long::sum));
+        hugeCommittedMiB = sum(hugeCommittedMiB, hugeMiB(vm), 1);
     }
 
     /** Counts a VM that is on its way to the host. */
     void expects(Need vm) {
         long grownMiB = grownMiB(vm, false);
-        availableMiB -= ordinaryMiB(vm) + grownMiB;
+        availableMiB -= ordinaryNowMiB(vm) + grownMiB;
         committedMiB += grownMiB;
-        hugeMiB(vm).forEach((size, neededMiB) -> hugeArrivingMiB.merge(size, neededMiB, Long::sum));
+        hugeArrivingMiB = sum(hugeArrivingMiB, hugeMiB(vm), 1);
         runs(vm);
     }
 
@@ -70,11 +108,36 @@ final class HostMemory {
                 return shortage(freeMiB, "huge pages of " + needed.getKey() + " kB", needed.getValue());
             }
         }
-        long freeMiB = isOwn ? Math.max(0, availableMiB) : freeMiB(ORDINARY);
-        long neededMiB = ordinaryMiB(vm) + grownMiB(vm, isOwn);
-        return freeMiB >= neededMiB
-                ? Optional.empty()
-                : shortage(freeMiB, pools().isEmpty() ? "memory" : "memory outside huge pages", neededMiB);
+        long grownMiB = grownMiB(vm, isOwn);
+        long totalMiB = ordinaryMiB(vm) + grownMiB;
+        long nowMiB = ordinaryNowMiB(vm) + grownMiB;
+        if (hasOrdinary(totalMiB, nowMiB, isOwn)) {
+            return Optional.empty();
+        }
+        String what = pools().isEmpty() ? "memory" : "memory outside huge pages";
+        return isOwn || availableMiB - nowMiB < uncommittedMiB() - totalMiB
+                ? shortage(availableMiB(), what, nowMiB)
+                : shortage(Math.max(0, uncommittedMiB()), what, totalMiB);
+    }
+
+    /** Whether there is no {@link #shortage}. A search asks this many times, so it avoids the wording. */
+    boolean fits(Need vm, boolean isOwn) {
+        return vm.hugeMiB().isEmpty()
+                ? hasOrdinary(vm.totalMiB(), vm.nowMiB(), isOwn)
+                : shortage(vm, isOwn).isEmpty();
+    }
+
+    private boolean hasOrdinary(long totalMiB, long nowMiB, boolean isOwn) {
+        return nowMiB <= availableMiB() && (isOwn || totalMiB <= Math.max(0, uncommittedMiB()));
+    }
+
+    long availableMiB() {
+        return Math.max(0, availableMiB);
+    }
+
+    /** What the ordinary memory of the host's VMs may add up to. */
+    long limitMiB() {
+        return limitMiB;
     }
 
     private static Optional<String> shortage(long freeMiB, String what, long neededMiB) {
@@ -104,8 +167,8 @@ final class HostMemory {
         return all;
     }
 
-    private long uncommittedMiB() {
-        return settings.commitLimitMiB(ordinaryTotalMiB) - committedMiB;
+    long uncommittedMiB() {
+        return limitMiB - committedMiB;
     }
 
     /** Negative if the pool has to grow. The report may be older than the start of a VM that the catalog shows. */
@@ -123,6 +186,19 @@ final class HostMemory {
             grownMiB += Math.max(0, Math.min(shortMiB, pool(needed.getKey()).growthMiB()));
         }
         return grownMiB;
+    }
+
+    private long ordinaryNowMiB(Need vm) {
+        return Math.max(0, ordinaryMiB(vm) - (vm.totalMiB() - vm.nowMiB()));
+    }
+
+    private static Map<Long, Long> sum(Map<Long, Long> one, Map<Long, Long> other, int sign) {
+        if (other.isEmpty()) {
+            return one;
+        }
+        Map<Long, Long> sum = new TreeMap<>(one);
+        other.forEach((size, sizeMiB) -> sum.merge(size, sign * sizeMiB, Long::sum));
+        return sum;
     }
 
     private long ordinaryMiB(Need vm) {

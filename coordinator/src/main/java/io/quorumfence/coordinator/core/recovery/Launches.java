@@ -50,7 +50,7 @@ final class Launches {
                 launch(pass, permit, down, dropped);
             }
             down.ifPresent(entry -> {
-                pass.placer.reserve(entry, permit.destination());
+                pass.placer.cell.reserve(entry, VmFailure.Kind.START, permit.destination());
                 pass.show(Restarts.outlook(
                                 entry,
                                 VmOutlook.Phase.STARTING,
@@ -89,10 +89,7 @@ final class Launches {
                     .ifPresent(agent -> pass.commands.add(new RecoveryCommand.DropPermit(agent, permit.id())));
             dropped.accept(permit);
             repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
-        } else if (down.isPresent()
-                && pass.placer
-                        .objection(down.get(), VmFailure.Kind.START, destination)
-                        .isEmpty()) {
+        } else if (down.isPresent() && pass.placer.mayStart(down.get(), destination)) {
             Long edit = pass.isOlder(destination) ? null : neededEdit(pass, down.get());
             pass.commands.add(new RecoveryCommand.StartVm(
                     destination, new RecoveryCalls.Start(permit.vm(), down.get().run(), permit.id(), edit)));

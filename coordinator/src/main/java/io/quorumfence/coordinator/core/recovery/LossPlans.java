@@ -5,7 +5,6 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.VmEntry;
-import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,14 +55,16 @@ final class LossPlans {
 
     /** Where the VMs of a host would go, in start order. The pass assumes that the host is lost. */
     static List<VmOutlook> plan(Pass pass, HostId lost) {
-        for (VmEntry entry : pass.inOrder(pass.facts::isDown)) {
-            pass.exclusion(entry).ifPresentOrElse(pass::show, () -> {
-                Optional<HostId> destination = pass.placer.choose(entry, VmFailure.Kind.START, Map.of());
-                destination.ifPresent(host -> pass.placer.reserve(entry, host));
-                pass.show(destination
-                        .map(VmOutlook.of(entry, Phase.STARTING, "", String.join("; ", remarks(entry)))::to)
-                        .orElseGet(() -> pass.unplaced(entry)));
-            });
+        List<VmEntry> down = pass.inOrder(pass.facts::isDown);
+        Map<VmId, HostId> destinations = pass.placer.place(down.stream()
+                .filter(entry -> pass.exclusion(entry).isEmpty())
+                .map(Demand::start)
+                .toList());
+        for (VmEntry entry : down) {
+            pass.show(Optional.ofNullable(destinations.get(entry.vm()))
+                    .map(VmOutlook.of(entry, Phase.STARTING, "", String.join("; ", remarks(entry)))::to)
+                    .or(() -> pass.exclusion(entry))
+                    .orElseGet(() -> pass.unplaced(entry)));
         }
         pass.showUnknown(lost);
         return pass.outlooks.values().stream()

@@ -9,6 +9,7 @@ import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.model.recovery.VmOrigin.Cause;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** Turns an operator's commands to move VMs into edits of the catalog. Each also forgets failed migrations. Pure. */
@@ -36,6 +37,25 @@ public final class MoveEdits {
     /** Makes the host the only home of the VM. */
     public static Edit assign(Catalog catalog, VmEntry entry, HostId host) {
         return edit(catalog, List.of(), List.of(catalog.origin(entry).assigned(entry, host)));
+    }
+
+    /** Makes the destination of each outlook the only home of its VM. */
+    public static Edit assign(Catalog catalog, List<VmOutlook> plan) {
+        return edit(catalog, List.of(), assigned(catalog, plan));
+    }
+
+    /** The same for a balance, which must remember an aborted migration so that its next run leaves the guest alone. */
+    public static Edit balance(Catalog catalog, List<VmOutlook> plan) {
+        return new Edit(List.of(), List.of(), List.of(), null, null, assigned(catalog, plan));
+    }
+
+    private static List<VmOrigin> assigned(Catalog catalog, List<VmOutlook> plan) {
+        return plan.stream()
+                .flatMap(vm -> catalog
+                        .vm(vm.vm())
+                        .map(entry -> catalog.origin(entry).assigned(entry, Objects.requireNonNull(vm.destination())))
+                        .stream())
+                .toList();
     }
 
     /** Includes a VM that is still on its way out. */

@@ -29,6 +29,22 @@ final class Occupants {
         unread.add(entry);
     }
 
+    void remove(VmEntry entry) {
+        names.remove(entry.profile().name(), entry);
+        unread.removeIf(other -> other.vm().equals(entry.vm()));
+        ports.values()
+                .forEach(holders -> holders.removeIf(other -> other.entry.vm().equals(entry.vm())));
+    }
+
+    /** Whether one of these VMs has this one's name, or a fixed port that collides with one of its own. */
+    boolean collidesOnEveryHost(VmEntry entry) {
+        return names.containsKey(entry.profile().name())
+                || Port.fixed(entry).stream()
+                        .anyMatch(port -> holders(port.number()).stream()
+                                .anyMatch(other ->
+                                        other.port.kind() != Port.Kind.AUTOMATIC && other.port.collidesWith(port)));
+    }
+
     /** Completes "the host ..." if another VM has this one's name or one of its fixed ports. */
     Optional<String> objection(VmEntry entry, List<Port> fixed) {
         VmEntry named = names.getOrDefault(entry.profile().name(), entry);

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One planning pass over the current state of a cell: its inputs, and the commands and outlooks so far. */
 final class Pass {
@@ -54,6 +55,7 @@ final class Pass {
             CellFacts facts,
             Map<HostId, HostFindings> reports,
             Confirmations confirmations,
+            RecentEvents recent,
             long nowNs) {
         this.confirmations = confirmations;
         holds = new Holds(catalog, reports, confirmations);
@@ -62,7 +64,7 @@ final class Pass {
         this.facts = facts;
         this.reports = reports;
         this.nowNs = nowNs;
-        placer = new Placer(settings, catalog, facts, reports);
+        placer = new Placer(settings, catalog, facts, reports, recent);
         times = new MigrationTimes(reports, settings.migrationPlane());
     }
 
@@ -133,6 +135,16 @@ final class Pass {
                 || catalog.latestChange(entry.vm())
                         .filter(change -> !confirmations.has(host, change))
                         .isEmpty();
+    }
+
+    /** The running VMs of its keep-together group, itself first. */
+    List<VmEntry> withPartners(VmEntry entry) {
+        return Stream.concat(
+                        Stream.of(entry),
+                        placer.cell.group(placer.cell.subject(entry)).stream()
+                                .map(PlacementRule.Subject::entry)
+                                .filter(other -> !other.vm().equals(entry.vm()) && runs(other)))
+                .toList();
     }
 
     boolean isBeingEmptied(HostId host) {

@@ -1,121 +1,131 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.coordinator.core.recovery.PlacementRule.Subject;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.Catalog;
-import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Port;
-import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmFailure.Kind;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
-/** Chooses destinations within one planning pass, and accounts for the VMs placed so far. */
+/** The placement operation of one planning pass: which hosts can take a VM, and which one gets it. */
 final class Placer {
     static final int TRIES_PER_HOST = 2;
 
-    /** A VM is better off on a degraded host than down. Such a host gets it after so many refusals by the others. */
-    private static final int REFUSALS_PER_FAULT = 4;
-
-    private static final Capacity SILENT = new Capacity("", 0, 0, List.of(), List.of());
-
-    private final RecoverySettings settings;
+    final Occupancy cell;
+    final HostOrder order;
+    final RecentEvents recent;
     private final Catalog catalog;
     private final CellFacts facts;
     private final Map<HostId, HostFindings> reports;
-    private final Map<HostId, Load> loads = new HashMap<>();
-    /** The VMs that run, or are placed in this pass. */
-    private final Set<VmId> active = new HashSet<>();
-
     private final Map<VmId, Traits> traits = new HashMap<>();
+    private final Map<VmId, HostId> placed = new HashMap<>();
+    private final Map<VmId, List<Demand>> unplaced = new HashMap<>();
+    private final List<HostId> available;
 
     /** What is the same for a start of the VM on any host. */
-    private record Traits(VmPolicy policy, Optional<String> tie, boolean isContested, List<Port> fixedPorts) {}
-
-    private static final class Load {
-        private final Set<VmId> vms = new HashSet<>();
-        private final Map<String, VmEntry> groups = new HashMap<>();
-        private final Occupants occupants;
-        private final HostMemory memory;
-
-        Load(HostId host, HostMemory memory) {
-            this.memory = memory;
-            occupants = new Occupants(host);
+    private record Traits(
+            Subject vm, List<PlacementRule> rules, Optional<String> tie, boolean isContested, List<Port> fixedPorts) {
+        VmPolicy policy() {
+            return vm.policy();
         }
     }
 
-    Placer(RecoverySettings settings, Catalog catalog, CellFacts facts, Map<HostId, HostFindings> reports) {
-        this.settings = settings;
+    Placer(
+            RecoverySettings settings,
+            Catalog catalog,
+            CellFacts facts,
+            Map<HostId, HostFindings> reports,
+            RecentEvents recent) {
         this.catalog = catalog;
         this.facts = facts;
         this.reports = reports;
-        facts.hosts()
-                .forEach((id, host) -> host.vms()
-                        .forEach(vm -> catalog.vm(vm).ifPresent(entry -> count(entry, id, HostMemory::runs))));
-        // The catalog shows a start sooner than the host's status does.
-        catalog.wanted().stream()
-                .filter(entry -> entry.state() == VmEntry.State.RUNNING && !facts.isDown(entry))
-                .forEach(entry -> {
-                    count(entry, entry.at().host(), HostMemory::runs);
-                    active.add(entry.vm());
-                });
-    }
-
-    /** Reserves room for a VM that is on its way to the host. */
-    void reserve(VmEntry entry, HostId host) {
-        active.add(entry.vm());
-        count(entry, host, HostMemory::expects);
+        this.recent = recent;
+        cell = new Occupancy(settings, catalog, facts, reports, recent);
+        order = new HostOrder(catalog, cell, recent.failed());
+        available = facts.hosts().keySet().stream()
+                .filter(host -> unavailable(host).isEmpty())
+                .toList();
     }
 
     /**
-     * Prefers a host that is not degraded and has not refused, then one whose storage answers, then the one to retry,
-     * then the VM's own, then one that has everything, then the emptiest.
+     * Chooses and reserves a host for each VM. One is left out only if it does not fit beside those before it, however
+     * these are arranged. {@link #objections} then says why.
      *
-     * @param move START or MIGRATION
-     * @param refusals how often each host has refused this coordinator
+     * @param demands the most important first
      */
-    Optional<HostId> choose(VmEntry entry, Kind move, Map<HostId, Integer> refusals) {
-        return choose(entry, move, refusals, host -> true);
+    Map<VmId, HostId> place(List<Demand> demands) {
+        Map<VmId, HostId> destinations = choose(demands);
+        for (Demand demand : demands) {
+            Optional.ofNullable(destinations.get(demand.vm()))
+                    .ifPresent(host -> cell.reserve(demand.entry(), demand.move(), host));
+        }
+        placed.putAll(destinations);
+        return destinations;
     }
 
-    /** The best destination of a migration from a host that could also keep the VM. */
-    Optional<HostId> elsewhere(VmEntry entry) {
-        return choose(
-                entry, Kind.MIGRATION, Map.of(), host -> !host.equals(entry.at().host()));
+    /** The same without the reservations, for VMs that run well where they are and must not take another's room. */
+    Map<VmId, HostId> choose(List<Demand> demands) {
+        if (demands.isEmpty()) {
+            return Map.of();
+        }
+        Batch batch = new Batch(this, demands);
+        unplaced.putAll(batch.unplaced());
+        return batch.destinations();
     }
 
-    /** A host on which a VM of a degraded host is known to be better off. */
-    Optional<HostId> refuge(VmEntry entry) {
-        HostVitals source = vitals(entry.at().host());
-        return choose(entry, Kind.MIGRATION, Map.of(), host -> vitals(host).isBetterThan(source, entry));
+    Map<VmId, HostId> placed() {
+        return placed;
     }
 
-    private Optional<HostId> choose(VmEntry entry, Kind move, Map<HostId, Integer> refusals, Predicate<HostId> among) {
-        return facts.hosts().keySet().stream()
-                .filter(host -> among.test(host) && objection(entry, move, host).isEmpty())
-                .min(Comparator.<HostId>comparingInt(host -> refusals.getOrDefault(host, 0)
-                                + entry.failuresOn(host, Kind.REFUSED)
-                                + REFUSALS_PER_FAULT
-                                        * vitals(host).faults(entry).size())
-                        .thenComparing(host -> isSlowFor(entry, host))
-                        .thenComparing(
-                                host -> entry.failuresOn(host, move) + entry.failuresOn(host, Kind.IMAGE_LOCK) == 0)
-                        .thenComparing(host -> !host.equals(entry.home()))
-                        .thenComparing(host -> report(host).isSecondBest(entry, move))
-                        .thenComparingLong(host -> -load(host).memory.roomMiB(need(entry))));
+    /** The hosts that take VMs. */
+    List<HostId> available() {
+        return available;
+    }
+
+    /** The other VMs of their keep-together group that run or are on their way. */
+    List<Subject> partners(List<Demand> group) {
+        List<Subject> all = cell.group(traits(group.get(0).entry()).vm());
+        return all.size() == group.size()
+                ? List.of()
+                : all.stream()
+                        .filter(vm -> cell.hostOf(vm.vm()).isPresent()
+                                && group.stream()
+                                        .noneMatch(demand -> demand.vm().equals(vm.vm())))
+                        .toList();
+    }
+
+    /** The hosts of those partners that could take these VMs too. */
+    List<HostId> hostsToJoin(List<Demand> group) {
+        Set<VmId> partners = partners(group).stream().map(Subject::vm).collect(Collectors.toSet());
+        return partners.isEmpty()
+                ? List.of()
+                : cell.hostsOf(partners).stream()
+                        .filter(host -> groupObjection(group, host).isEmpty() && !keepsCrashing(group, host))
+                        .toList();
+    }
+
+    boolean keepsCrashing(List<Demand> group, HostId host) {
+        return group.stream()
+                .anyMatch(demand -> order.keepsCrashing(traits(demand.entry()).vm(), host));
+    }
+
+    /** Whether a start that has its permit still stands. Two coordinators may each have placed a part of a group. */
+    boolean mayStart(VmEntry entry, HostId host) {
+        return objection(entry, Kind.START, host).isEmpty()
+                && hostsToJoin(List.of(Demand.start(entry))).stream().limit(1).allMatch(host::equals);
     }
 
     /** Every host's objection to the VM, but for the host that it has to leave. */
@@ -138,7 +148,10 @@ final class Placer {
                 .sorted(Comparator.comparing(host -> unavailable(host).isPresent()))
                 .forEach(host -> givenUp(entry, move, host)
                         .ifPresentOrElse(
-                                found::add, () -> objection(entry, move, host).ifPresent(why -> found.add(host, why))));
+                                found::add,
+                                () -> objection(entry, move, host)
+                                        .or(() -> groupObjection(entry, host))
+                                        .ifPresent(why -> found.add(host, why))));
         return found.text(tie.map(why -> "it can run only on " + entry.home() + ": " + why)
                 .or(() ->
                         allowsAll ? Optional.empty() : Optional.of("its policy allows only " + Phrases.some(allowed))));
@@ -151,12 +164,63 @@ final class Placer {
     /** @param isOwn the host has had the VM before */
     Optional<String> objection(VmEntry entry, Kind move, HostId host, boolean isOwn) {
         return unavailable(host)
-                .or(() -> forbidden(entry, move, host))
-                .or(() -> unequipped(entry, move, host))
+                .or(() -> unsuited(entry, move, host, Set.of()))
+                .or(() -> cell.memory(host).shortage(cell.need(entry, move), isOwn));
+    }
+
+    /** Completes "the host ..." if the VM has found no host together with the rest of its keep-together group. */
+    Optional<String> groupObjection(VmEntry entry, HostId host) {
+        return Optional.ofNullable(unplaced.get(entry.vm()))
+                .filter(group -> group.size() > 1)
+                .flatMap(group -> groupObjection(group, host));
+    }
+
+    private Optional<String> groupObjection(List<Demand> group, HostId host) {
+        String named = KeepTogether.named(traits(group.get(0).entry()).vm());
+        return unavailable(host)
+                .or(() -> group.stream()
+                        .flatMap(demand -> unsuited(demand.entry(), demand.move(), host, Set.of())
+                                .map(why -> "cannot take "
+                                        + demand.entry().profile().name() + " of " + named + " (" + why + ")")
+                                .stream())
+                        .findFirst())
+                .or(() -> cell.memory(host)
+                        .shortage(need(group), isOwn(group, host))
+                        .map(why -> why + " for " + named));
+    }
+
+    /**
+     * The objections of an available host, but for its memory.
+     *
+     * @param starting VMs that count as running although they have no reservation yet
+     */
+    Optional<String> unsuited(VmEntry entry, Kind move, HostId host, Set<VmId> starting) {
+        return forbidden(entry, move, host)
+                .or(() -> unequipped(entry, move, host, starting))
                 .or(() -> move == Kind.MIGRATION
                         ? vitals(host).newFault(entry, vitals(entry.at().host()))
-                        : Optional.empty())
-                .or(() -> crowded(entry, host, isOwn));
+                        : Optional.empty());
+    }
+
+    HostMemory.Need need(List<Demand> group) {
+        return group.stream()
+                .map(demand -> cell.need(demand.entry(), demand.move()))
+                .reduce(HostMemory.Need::plus)
+                .orElseThrow();
+    }
+
+    static boolean isOwn(List<Demand> group, HostId host) {
+        for (Demand demand : group) {
+            if (!demand.isOwn().test(host)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether another VM has one of its disks. */
+    boolean isContested(Demand demand) {
+        return traits(demand.entry()).isContested();
     }
 
     HostVitals vitals(HostId host) {
@@ -170,27 +234,19 @@ final class Placer {
 
     /** How many hosts could take the VM if they had the memory. */
     int spareHosts(VmEntry entry) {
-        return (int) facts.hosts().keySet().stream()
-                .filter(host -> unavailable(host)
-                        .or(() -> forbidden(entry, Kind.START, host))
-                        .or(() -> unequipped(entry, Kind.START, host))
-                        .isEmpty())
+        return (int) available.stream()
+                .filter(host -> unsuited(entry, Kind.START, host, Set.of()).isEmpty())
                 .count();
-    }
-
-    /** How many VMs run on the host or are placed there. */
-    int vmsOn(HostId host) {
-        return load(host).vms.size();
     }
 
     /** What the host can give to VMs of other hosts, in pages of this size. */
     long freeMiB(HostId host, long pageKiB) {
-        return unavailable(host).isPresent() ? 0 : load(host).memory.freeMiB(pageKiB);
+        return unavailable(host).isPresent() ? 0 : cell.memory(host).freeMiB(pageKiB);
     }
 
     /** What the VM takes on its own host, in MiB by page size. */
     Map<Long, Long> usedMiB(VmEntry entry) {
-        return load(entry.at().host()).memory.bySize(need(entry));
+        return cell.memory(entry.at().host()).bySize(cell.need(entry, Kind.START));
     }
 
     private Optional<String> unavailable(HostId host) {
@@ -210,23 +266,19 @@ final class Placer {
         if (!reports.containsKey(host)) {
             return Optional.of("sends no recovery report (its agent is silent or too old)");
         }
-        return Optional.of(capacity(host).trouble()).filter(trouble -> !trouble.isEmpty());
+        return Optional.of(report(host).capacity.trouble()).filter(trouble -> !trouble.isEmpty());
     }
 
     private Optional<String> forbidden(VmEntry entry, Kind move, HostId host) {
-        VmPolicy policy = traits(entry).policy();
-        List<HostId> allowed = policy.hostsOrDefault();
-        if (!allowed.isEmpty() && !allowed.contains(host)) {
-            return Optional.of("is not an allowed host");
+        Traits known = traits(entry);
+        for (PlacementRule rule : known.rules()) {
+            Optional<String> objection = rule.objection(known.vm(), host, cell);
+            if (objection.isPresent()) {
+                return objection;
+            }
         }
         if (tie(entry, move).isPresent() && !host.equals(entry.home())) {
             return Optional.of("is not its own host");
-        }
-        for (String group : policy.apartOrDefault()) {
-            VmEntry other = load(host).groups.get(group);
-            if (other != null && !other.vm().equals(entry.vm())) {
-                return Optional.of("has " + other.profile().name() + " of keep-apart group " + group);
-            }
         }
         return givenUp(entry, move, host).map(VmFailure::reason);
     }
@@ -251,12 +303,17 @@ final class Placer {
                 .findFirst();
     }
 
-    private Optional<String> unequipped(VmEntry entry, Kind move, HostId host) {
+    private Optional<String> unequipped(VmEntry entry, Kind move, HostId host, Set<VmId> starting) {
         if (facts.host(host).lostDisks().contains(entry.vm())) {
             return Optional.of("cannot use one of its disks");
         }
         Optional<String> conflict = move == Kind.START && traits(entry).isContested()
-                ? catalog.diskUsers().conflict(entry, host, other -> active.contains(other.vm()))
+                ? catalog.diskUsers()
+                        .conflict(
+                                entry,
+                                host,
+                                other -> starting.contains(other.vm())
+                                        || cell.hostOf(other.vm()).isPresent())
                 : Optional.empty();
         return conflict.map(why -> "must not start it: " + why)
                 .or(() -> report(host)
@@ -264,44 +321,25 @@ final class Placer {
                                 entry,
                                 move,
                                 traits(entry).policy().hostsOrDefault().contains(host)))
-                .or(() -> load(host).occupants.objection(entry, traits(entry).fixedPorts()))
+                .or(() -> cell.occupants(host).objection(entry, traits(entry).fixedPorts()))
                 .or(() -> report(host).obstacle(entry));
     }
 
     private Traits traits(VmEntry entry) {
         return traits.computeIfAbsent(entry.vm(), vm -> {
             VmPolicy policy = catalog.policy(entry);
-            return new Traits(policy, entry.tie(policy), catalog.diskUsers().isContested(entry), Port.fixed(entry));
+            return new Traits(
+                    new Subject(entry, policy),
+                    PlacementRules.ALL.stream()
+                            .filter(rule -> rule.appliesTo(policy))
+                            .toList(),
+                    entry.tie(policy),
+                    catalog.diskUsers().isContested(entry),
+                    Port.fixed(entry));
         });
     }
 
-    private Optional<String> crowded(VmEntry entry, HostId host, boolean isOwn) {
-        return load(host).memory.shortage(need(entry), isOwn);
-    }
-
-    private static HostMemory.Need need(VmEntry entry) {
-        return new HostMemory.Need(entry.profile().memoryMiB(), HugePages.neededBy(entry));
-    }
-
-    private void count(VmEntry entry, HostId host, BiConsumer<HostMemory, HostMemory.Need> memory) {
-        Load load = load(host);
-        if (load.vms.add(entry.vm())) {
-            load.occupants.add(entry);
-            memory.accept(load.memory, need(entry));
-            catalog.policy(entry).apartOrDefault().forEach(group -> load.groups.put(group, entry));
-        }
-    }
-
-    private Capacity capacity(HostId host) {
-        return report(host).capacity;
-    }
-
-    private HostFindings report(HostId host) {
+    HostFindings report(HostId host) {
         return Objects.requireNonNull(reports.get(host));
-    }
-
-    private Load load(HostId host) {
-        return loads.computeIfAbsent(
-                host, id -> new Load(id, new HostMemory(settings, reports.containsKey(id) ? capacity(id) : SILENT)));
     }
 }

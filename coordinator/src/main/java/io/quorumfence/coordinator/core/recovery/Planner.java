@@ -12,7 +12,7 @@ import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
-import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmPolicy;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Automatic recovery of one cell. Each step compares the agents' catalog with the state of the cell, so a new planner
@@ -42,6 +43,8 @@ public final class Planner {
     private final Resets resets = new Resets();
     private final LostRuns lostRuns = new LostRuns();
     private final LossPlans losses = new LossPlans();
+    private final RuleBreaches breaches = new RuleBreaches();
+    private final RecentEvents.Log log = new RecentEvents.Log();
     private final Confirmations confirmations = new Confirmations();
     private final RecoveryAlerts summary = new RecoveryAlerts();
     private final Map<HostId, Heard> reports = new TreeMap<>();
@@ -49,6 +52,7 @@ public final class Planner {
     private final Map<HostId, Catalog.Drain> ownDrains = new HashMap<>();
     private List<VmOutlook> outlooks = List.of();
     private List<RecoveryCalls.Notice> alerts = List.of();
+    private RecentEvents recent = RecentEvents.NONE;
     private boolean isCurrent;
 
     /**
@@ -128,6 +132,8 @@ public final class Planner {
         facts.hosts().keySet().stream().filter(catalog::isDrained).forEach(pass::showUnknown);
         losses.step(pass, assumed -> pass(assumed, nowNs));
         catalog.wanted().forEach(entry -> pass.show(atRest(pass, entry)));
+        breaches.step(pass, returns.outlooks());
+        recent = log.after(pass);
         outlooks = List.copyOf(pass.outlooks.values());
         alerts = summary.of(pass, restarts.outOfOrder());
         return pass.commands;
@@ -140,9 +146,7 @@ public final class Planner {
 
     /** Where a drain of the host would put its VMs. Changes nothing. */
     public List<VmOutlook> planDrain(HostId host, CellFacts facts, long nowNs) {
-        Pass pass = pass(facts, nowNs);
-        drains.reserve(pass);
-        return Drains.plan(pass, host);
+        return Drains.plan(passWithMigrations(facts, nowNs), host);
     }
 
     /** How long it takes until the host's VMs have left that migrate, or wait to, in these outlooks. */
@@ -170,21 +174,52 @@ public final class Planner {
      * @param wanted empty for the best other host; the VM's own host to keep it there
      */
     public VmOutlook planMigration(VmEntry vm, Optional<HostId> wanted, CellFacts facts, long nowNs) {
-        Pass pass = pass(facts, nowNs);
-        drains.reserve(pass);
-        VmEntry entry = vm.cleared();
-        Optional<HostId> destination = wanted.or(() -> pass.placer.elsewhere(entry));
-        return Optional.ofNullable(pass.outlooks.get(entry.vm()))
-                .map(moving -> "it is already migrating to " + moving.destination())
-                .or(() -> destination
-                        .filter(host -> !host.equals(entry.at().host()))
-                        .flatMap(host -> Returns.immobility(pass, entry)
-                                .or(() -> pass.placer
-                                        .objection(entry, VmFailure.Kind.MIGRATION, host)
-                                        .map(why -> host + " " + why))))
-                .map(why -> VmOutlook.of(entry, Phase.BLOCKED, RecoveryRefusal.NOT_MIGRATED.code(), why))
-                .or(() -> destination.map(VmOutlook.of(entry, Phase.MIGRATING, "", "")::to))
-                .orElseGet(() -> Drains.unmoved(pass, entry));
+        return planGroupMigration(vm, wanted, facts, nowNs).get(0);
+    }
+
+    /** The same, followed by the other VMs of its keep-together group. */
+    public List<VmOutlook> planGroupMigration(VmEntry vm, Optional<HostId> wanted, CellFacts facts, long nowNs) {
+        return RequestedMove.plan(passWithMigrations(facts, nowNs), vm, wanted);
+    }
+
+    /** Why the cell is not to be balanced now. */
+    public Optional<String> balanceObstacle(CellFacts facts, long nowNs) {
+        return Balancer.obstacle(pass(facts, nowNs), outlooks);
+    }
+
+    /** Takes a snapshot. The result plans a balance from it, which can take seconds and may run on any thread. */
+    public Supplier<BalancePlan> planBalance(CellFacts facts, long nowNs) {
+        Catalog.Changes all = catalog.since(0);
+        Map<HostId, HostFindings> findings = findings();
+        RecentEvents events = recent;
+        return () -> {
+            Catalog copy = new Catalog();
+            copy.merge(all);
+            return new Balancer(new Pass(settings, copy, facts, findings, new Confirmations(), events, nowNs)).plan();
+        };
+    }
+
+    /**
+     * Checks the next move of a balance, with the result of {@link #planGroupMigration}.
+     *
+     * @param hosts those of the plan
+     */
+    public List<VmOutlook> planBalanceMove(VmEntry vm, HostId to, List<HostId> hosts, CellFacts facts, long nowNs) {
+        return Balancer.next(passWithMigrations(facts, nowNs), outlooks, vm, to, hosts);
+    }
+
+    /** Why the VM cannot have this operator's policy. A contradiction that stands already does not count. */
+    public Optional<String> contradiction(VmEntry vm, VmPolicy operators) {
+        Optional<String> before =
+                RuleBreaches.contradiction(catalog, new PlacementRule.Subject(vm, catalog.policy(vm)));
+        return RuleBreaches.contradiction(
+                        catalog, new PlacementRule.Subject(vm, operators.over(catalog.declaredPolicy(vm))))
+                .filter(why -> !before.equals(Optional.of(why)));
+    }
+
+    /** The names of the running VMs that break a strict placement rule, as of the latest step. */
+    public List<String> breakingRules() {
+        return breaches.lasting();
     }
 
     /** The VMs that are away from a host, as of the latest step. */
@@ -211,6 +246,11 @@ public final class Planner {
 
     public List<VmOutlook> outlooks() {
         return outlooks;
+    }
+
+    /** From the host's latest report. Empty if its agent is silent. */
+    public Optional<RecoveryCalls.Capacity> capacity(HostId host) {
+        return Optional.ofNullable(reports.get(host)).map(heard -> heard.findings().capacity);
     }
 
     /** The agents that have reported lately. */
@@ -291,7 +331,13 @@ public final class Planner {
     }
 
     private Pass pass(CellFacts facts, long nowNs) {
-        return new Pass(settings, catalog, facts, findings(), confirmations, nowNs);
+        return new Pass(settings, catalog, facts, findings(), confirmations, recent, nowNs);
+    }
+
+    private Pass passWithMigrations(CellFacts facts, long nowNs) {
+        Pass pass = pass(facts, nowNs);
+        drains.reserve(pass);
+        return pass;
     }
 
     private MigrationTimes times() {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -92,6 +93,7 @@ final class Restarts {
                         .toList());
         Map<VmId, Attempt> before = new TreeMap<>(attempts);
         attempts.clear();
+        List<Demand> demands = new ArrayList<>();
         for (VmEntry entry : due) {
             pass.exclusion(entry)
                     .ifPresentOrElse(why -> pass.show(justStarted(pass, entry).orElse(why)), () -> {
@@ -101,10 +103,13 @@ final class Restarts {
                         attempts.put(entry.vm(), attempt);
                         attempt.noteFailures(entry, pass.nowNs);
                         if (!pass.outlooks.containsKey(entry.vm())) {
-                            pass.show(place(pass, entry, attempt));
+                            demand(pass, entry, attempt).ifPresent(demands::add);
                         }
                     });
         }
+        Map<VmId, HostId> destinations = pass.placer.place(demands);
+        demands.forEach(
+                demand -> pass.show(request(pass, demand.entry(), Optional.ofNullable(destinations.get(demand.vm())))));
         before.values().forEach(attempt -> attempt.cancel(pass));
     }
 
@@ -135,33 +140,48 @@ final class Restarts {
         return permits;
     }
 
-    private VmOutlook place(Pass pass, VmEntry entry, Attempt attempt) {
-        Optional<VmOutlook> paused = pause(pass, entry);
-        if (paused.isPresent()) {
-            attempt.cancel(pass);
-            return paused.get();
-        }
-        Optional<HostId> chosen = attempt.pendingDestination()
+    /** Empty for a VM that is not placed yet, whose outlook then says why. */
+    private Optional<Demand> demand(Pass pass, VmEntry entry, Attempt attempt) {
+        Demand demand = Demand.start(entry).refusedBy(attempt.refusals);
+        Optional<HostId> pending = attempt.pendingDestination()
                 .filter(host ->
                         pass.placer.objection(entry, VmFailure.Kind.START, host).isEmpty())
-                .filter(host -> pass.facts.isDown(entry) || !hasBetter(pass, entry, host, attempt));
-        if (chosen.isEmpty()) {
+                .filter(host -> pass.facts.isDown(entry) || !hasBetter(pass, demand, host));
+        Optional<VmOutlook> paused = pause(pass, entry);
+        if (paused.isEmpty()
+                && pending.isEmpty()
+                && isOwnHostBooting(pass, entry)
+                && attempt.waitsForOwnHost(pass.nowNs)) {
+            pass.placer.cell.reserve(entry, VmFailure.Kind.START, entry.at().host());
+            paused = Optional.of(outlook(
+                    entry,
+                    Phase.WAITING,
+                    RecoveryRefusal.HOST_BOOTING.code(),
+                    "its own host has booted and is not ready yet"));
+        }
+        if (paused.isPresent()) {
             attempt.cancel(pass);
-            if (isOwnHostBooting(pass, entry) && attempt.waitsForOwnHost(pass.nowNs)) {
-                pass.placer.reserve(entry, entry.at().host());
-                return outlook(
-                        entry,
-                        Phase.WAITING,
-                        RecoveryRefusal.HOST_BOOTING.code(),
-                        "its own host has booted and is not ready yet");
-            }
-            chosen = pass.placer.choose(entry, VmFailure.Kind.START, attempt.refusals);
+            pass.show(paused.get());
+            return Optional.empty();
+        }
+        return Optional.of(demand.keeping(pending));
+    }
+
+    /** Asks the gate if it is the VM's turn. */
+    private VmOutlook request(Pass pass, VmEntry entry, Optional<HostId> chosen) {
+        Attempt attempt = Objects.requireNonNull(attempts.get(entry.vm()));
+        if (!chosen.equals(attempt.pendingDestination())) {
+            attempt.cancel(pass);
         }
         if (chosen.isEmpty()) {
             return pass.unplaced(entry);
         }
         HostId destination = chosen.get();
-        pass.placer.reserve(entry, destination);
+        Optional<String> crashed = attempt.crashPause(entry, pass.nowNs);
+        if (crashed.isPresent()) {
+            return outlook(entry, Phase.WAITING, RecoveryRefusal.CRASH_PAUSE.code(), crashed.get())
+                    .to(destination);
+        }
         Optional<String> awaited = order.objection(pass, entry);
         if (awaited.isPresent()) {
             attempt.cancel(pass);
@@ -227,14 +247,12 @@ final class Restarts {
     }
 
     /** A mount may begin to hang, or an uplink fail, while the request waits for the proof. */
-    private boolean hasBetter(Pass pass, VmEntry entry, HostId host, Attempt attempt) {
+    private boolean hasBetter(Pass pass, Demand demand, HostId host) {
+        VmEntry entry = demand.entry();
         Predicate<HostId> isPoor = one -> (pass.placer.isSlowFor(entry, one) && !pace.isSlow(pass.nowNs))
                 || !pass.placer.vitals(one).faults(entry).isEmpty();
         return isPoor.test(host)
-                && pass.placer
-                        .choose(entry, VmFailure.Kind.START, attempt.refusals)
-                        .filter(isPoor.negate())
-                        .isPresent();
+                && pass.placer.choose(List.of(demand)).values().stream().anyMatch(isPoor.negate());
     }
 
     /** After a power loss of the cell, the first host to be ready must not get the VMs of all the others. */

@@ -3,8 +3,8 @@ package io.quorumfence.coordinator.core.recovery;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings.ReturnVms;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook.State;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
-import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmOrigin;
@@ -54,15 +54,25 @@ final class Returns {
                 .filter(entry -> entry.state() != VmEntry.State.STOPPED || drains.hasJustMoved(entry.vm()))
                 .filter(entry -> !homes(pass, entry).isEmpty())
                 .toList();
+        Map<VmId, HostId> due = new HashMap<>();
+        away.forEach(entry -> homes(pass, entry).stream()
+                .filter(home -> whyNotDue(pass, home)
+                        .or(() -> obstacle(pass, entry, home))
+                        .isEmpty())
+                .findFirst()
+                .ifPresent(home -> due.put(entry.vm(), home.host())));
+        List<VmEntry> ready = due.isEmpty()
+                ? List.of()
+                : pass.inOrder(entry -> due.containsKey(entry.vm()) && !pass.isMigrating(entry));
+        Map<VmId, HostId> placed = pass.placer.choose(ready.stream()
+                .filter(entry -> leftBehind(pass, entry, due).isEmpty())
+                .map(entry -> Demand.migration(entry).backTo(Objects.requireNonNull(due.get(entry.vm()))))
+                .toList());
         ports.observe(away.stream()
-                .filter(entry -> !Port.fixed(entry).isEmpty())
-                .filter(entry -> homes(pass, entry).stream()
-                        .anyMatch(home -> whyNotDue(pass, home)
-                                .or(() -> obstacle(pass, entry, home))
-                                .isEmpty()))
+                .filter(entry -> placed.containsKey(entry.vm()) || pass.isMigrating(entry))
                 .toList());
         List<ReturnOutlook> next = new ArrayList<>();
-        away.forEach(entry -> homes(pass, entry).forEach(home -> next.add(plan(pass, entry, home))));
+        away.forEach(entry -> homes(pass, entry).forEach(home -> next.add(plan(pass, entry, home, due, placed))));
         outlooks = List.copyOf(next);
     }
 
@@ -87,7 +97,7 @@ final class Returns {
                 .toList();
     }
 
-    private ReturnOutlook plan(Pass pass, VmEntry entry, Home home) {
+    private ReturnOutlook plan(Pass pass, VmEntry entry, Home home, Map<VmId, HostId> due, Map<VmId, HostId> placed) {
         Optional<String> notDue = whyNotDue(pass, home);
         if (notDue.isPresent()) {
             return new ReturnOutlook(entry, home.host(), State.STAYS, notDue.get());
@@ -95,10 +105,33 @@ final class Returns {
         if (entry.state() == VmEntry.State.STOPPED || pass.isMigrating(entry)) {
             return new ReturnOutlook(entry, home.host(), State.RETURNING, "it is migrating");
         }
-        return obstacle(pass, entry, home)
-                .map(why -> new ReturnOutlook(entry, home.host(), State.BLOCKED, why))
-                .orElseGet(
-                        () -> new ReturnOutlook(entry, home.host(), State.RETURNING, move(pass, entry, home.host())));
+        HostId destination = placed.get(entry.vm());
+        if (home.host().equals(destination)) {
+            return new ReturnOutlook(entry, home.host(), State.RETURNING, move(pass, entry, home.host()));
+        }
+        Optional<String> obstacle = obstacle(pass, entry, home);
+        if (obstacle.isEmpty() && destination != null) {
+            return new ReturnOutlook(entry, home.host(), State.RETURNING, "it returns to " + destination + " instead");
+        }
+        String why = obstacle.or(() -> leftBehind(pass, entry, due))
+                .or(() -> pass.placer.groupObjection(entry, home.host()).map(text -> home.host() + " " + text))
+                .orElse("other VMs that return take its place on " + home.host());
+        return new ReturnOutlook(entry, home.host(), State.BLOCKED, why);
+    }
+
+    /** Says so if the VM's return would take it away from its keep-together group. */
+    private static Optional<String> leftBehind(Pass pass, VmEntry entry, Map<VmId, HostId> due) {
+        Optional<HostId> home = Optional.ofNullable(due.get(entry.vm()));
+        List<VmEntry> group = pass.withPartners(entry);
+        if (group.stream().anyMatch(vm -> pass.placer.cell.hostOf(vm.vm()).equals(home))) {
+            return Optional.empty();
+        }
+        return group.stream()
+                .filter(vm -> !home.equals(Optional.ofNullable(due.get(vm.vm()))))
+                .findFirst()
+                .map(vm -> "it would leave " + vm.profile().name() + " of "
+                        + KeepTogether.named(pass.placer.cell.subject(entry))
+                        + " behind; qf vm migrate moves the whole group");
     }
 
     private Optional<String> whyNotDue(Pass pass, Home home) {
