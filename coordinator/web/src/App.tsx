@@ -92,7 +92,7 @@ function View(props: { cell: Cell; viewer: Viewer }) {
         case "hosts":
             return <HostsView {...props} host={query.get("host")} />;
         case "vms":
-            return vm ? <VmStory {...props} vm={vm} /> : <Vms cell={cell} host={query.get("host")} />;
+            return vm ? <VmStory {...props} vm={vm} /> : <Vms {...props} host={query.get("host")} />;
         case "incidents":
             return <Incidents {...props} host={query.get("host")} atMs={Number(query.get("at"))} />;
         case "history":

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Cell } from "./model";
-import type { CellEvent, Events } from "./server";
+import type { CellEvent, Events, HostLoad, UsageReport } from "./server";
 
 const TOKEN = "quorumfence-token";
 const READ_LIMIT_MS = 10_000;
@@ -46,14 +46,24 @@ export async function read<T>(path: string): Promise<T> {
     return (await (await request(path, { signal: AbortSignal.timeout(READ_LIMIT_MS) })).json()) as T;
 }
 
-/** Returns what went wrong, or nothing. */
-export async function change(path: string, body: object): Promise<string | undefined> {
+export interface Outcome {
+    busy?: boolean;
+    /** What has been done. */
+    done?: string;
+    error?: string;
+}
+
+export async function change<T>(path: string, body: object, describeAnswer?: (answer: T) => string): Promise<Outcome> {
     try {
-        await request(path, { method: "POST", body: JSON.stringify(body) });
+        const response = await request(path, { method: "POST", body: JSON.stringify(body) });
+        return { done: describeAnswer ? describeAnswer((await response.json()) as T) : "Accepted." };
     } catch (error) {
-        return error instanceof ApiError
-            ? error.message
-            : "No answer. The change may have been made: check the history.";
+        return {
+            error:
+                error instanceof ApiError
+                    ? error.message
+                    : "No answer. The change may have been made: check the history.",
+        };
     }
 }
 
@@ -66,7 +76,10 @@ export interface Loaded<T> {
     error?: string;
 }
 
-/** Reads the path now and whenever the version changes, one request at a time. A failed read is repeated. */
+/**
+ * Reads the path now and whenever the version changes, one request at a time. A failed read is repeated. An empty path
+ * reads nothing.
+ */
 export function useRead<T>(path: string, version: number): Loaded<T> {
     const [result, setResult] = useState<Loaded<T> & { path: string }>({ path });
     const loading = useRef(false);
@@ -74,7 +87,7 @@ export function useRead<T>(path: string, version: number): Loaded<T> {
     const wanted = `${path} ${version}`;
     // Runs after every render, and the live stream causes one each second.
     useEffect(() => {
-        if (loading.current || loaded.current === wanted) return;
+        if (!path || loading.current || loaded.current === wanted) return;
         loading.current = true;
         loaded.current = wanted;
         const finish = (outcome: Loaded<T>) => {
@@ -93,6 +106,14 @@ export function useRead<T>(path: string, version: number): Loaded<T> {
 /** For resources whose changes the live stream does not announce. */
 export function usePolled<T>(cell: Cell, path: string, query: Query = {}): Loaded<T> {
     return useRead<T>(withQuery(path, { cell: cell.cell, ...query }), Math.floor(cell.monotonicMs / REFRESH_MS));
+}
+
+/** Lists the VMs of the named host, or of all for "*". The last answer stays while another host's is loading. */
+export function useUsage(cell: Cell, vms?: string): Loaded<HostLoad[]> {
+    const { data, error } = usePolled<UsageReport>(cell, "v1/usage", { vms });
+    const last = useRef<HostLoad[]>();
+    if (data || error) last.current = data?.cells[0]?.hosts;
+    return { data: last.current, error };
 }
 
 export function useEvents(cell: Cell, query: Query): Loaded<CellEvent[]> {

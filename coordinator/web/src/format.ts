@@ -9,6 +9,10 @@ export function bytes(n: number): string {
     return mib < 1_024 ? `${mib.toFixed(1)} MiB` : `${(mib / 1_024).toFixed(1)} GiB`;
 }
 
+export function memory(miB: number): string {
+    return miB < 1_024 ? `${miB} MiB` : `${Number((miB / 1_024).toFixed(miB < 102_400 ? 1 : 0))} GiB`;
+}
+
 /** In the browser's time zone, with the date unless it is today. */
 export function time(at: number | string): string {
     const date = new Date(at);

@@ -2,7 +2,7 @@ import { createParser } from "eventsource-parser";
 import { useEffect, useState } from "preact/hooks";
 import { ApiError, describe, read, request, withQuery } from "./api";
 import type { Cell } from "./model";
-import type { Caller, LatencySample, LiveState, LiveVm, VmCondition } from "./server";
+import type { Caller, LatencySample, LiveState, LiveVm } from "./server";
 
 /** The coordinator sends its state every second. */
 const SILENCE_MS = 3_000;
@@ -21,19 +21,19 @@ export interface Live {
 /** Puts the stream's events together. The state event ends each update. */
 function assemble(onCell: (cell: Cell) => void) {
     const names = new Map<string, string>();
-    let vms: VmCondition[] = [];
+    const known: Pick<Cell, "vms" | "stopped"> = { vms: [], stopped: [] };
     let latency: LatencySample[] = [];
     return createParser({
         onEvent({ event, data }) {
-            if (event === "vms") {
+            if (event === "vms" || event === "stopped") {
                 const lists = JSON.parse(data) as Record<string, LiveVm[]>;
                 const changed = Object.values(lists).flatMap((list) => list.map((row) => row.condition));
                 changed.forEach((vm) => names.set(vm.vm, vm.name));
-                vms = vms.filter((vm) => !Object.hasOwn(lists, vm.host)).concat(changed);
+                known[event] = known[event].filter((vm) => !Object.hasOwn(lists, vm.host)).concat(changed);
             } else if (event === "latency") {
                 latency = latency.concat(JSON.parse(data) as LatencySample[]).slice(-SAMPLES_KEPT);
             } else if (event === "state") {
-                onCell({ ...(JSON.parse(data) as LiveState), vms, names, latency });
+                onCell({ ...(JSON.parse(data) as LiveState), ...known, names, latency });
             }
         },
     });
@@ -52,7 +52,9 @@ async function follow(name: string | null, connection: AbortController, onCell: 
         onCell(cell);
     });
     try {
-        const response = await request(withQuery("v1/live", { cell: name }), { signal: connection.signal });
+        const response = await request(withQuery("v1/live", { cell: name, stopped: "true" }), {
+            signal: connection.signal,
+        });
         await response.body
             ?.pipeThrough(new TextDecoderStream())
             .pipeTo(new WritableStream({ write: (text) => parser.feed(text) }));

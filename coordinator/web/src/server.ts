@@ -168,6 +168,75 @@ export interface VmAtRisk {
     detail: string;
 }
 
+export interface UsageReport {
+    cells: CellUsage[];
+}
+
+export interface CellUsage {
+    hosts: HostLoad[];
+}
+
+export interface HostLoad {
+    host: string;
+    totalMiB: number;
+    availableMiB: number;
+    configuredMiB: number;
+    cpus?: number;
+    cpuPercent?: number;
+    away: string[];
+    vms?: VmLoad[];
+}
+
+export interface VmLoad {
+    vm: string;
+    memoryMiB: number;
+    residentMiB?: number;
+    cpuPercent?: number;
+}
+
+export interface LossPlan {
+    lose: string;
+    fits: boolean;
+    vms: PlannedVm[];
+    storages?: StorageAnswer[];
+}
+
+export interface StorageAnswer {
+    storage: string;
+    mayGo: string;
+    text: string;
+}
+
+export interface PlannedVm {
+    vm: string;
+    name: string;
+    host: string;
+    state: string;
+    detail: string;
+    destination?: string;
+}
+
+export interface VmWithPolicy {
+    policy?: Policy;
+}
+
+export interface Policy {
+    restart: boolean;
+    priority: number;
+    hosts: string[];
+    apart: string[];
+    maxRestarts: number;
+    acceptRisk: boolean;
+    after: string[];
+    afterTimeout: string;
+    ready: string;
+    resetAfter: string;
+    together?: string[];
+    spread?: string[];
+    prefer?: string[];
+    maintenance?: string;
+}
+
 export interface VmStory {
     headline: string;
     condition: VmCondition;

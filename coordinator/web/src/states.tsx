@@ -34,8 +34,8 @@ const VM_TONES: Record<VmState, Tone> = {
     waiting: "warn",
     paused: "warn",
     migrating: "plain",
-    stopped: "plain",
     running: "good",
+    stopped: "plain",
 };
 const VM_ORDER = Object.keys(VM_TONES);
 const NAMES = new Intl.Collator("en", { numeric: true });

@@ -40,6 +40,16 @@ export async function inBrowser(test, url = process.env.QF_COORDINATOR) {
       await tools.screenshot(`phone-${name}`);
       await page.setViewportSize(before);
     },
+    /** Opens the button's dialog, fills it in, sends it, and closes it once it shows the answer. */
+    async act(name, answer, fill = () => {}) {
+      const dialog = page.getByRole("dialog");
+      await page.getByRole("button", { name, exact: true }).click();
+      await fill();
+      await dialog.getByRole("button").last().click();
+      await dialog.getByRole("alert").getByText(answer).waitFor();
+      await dialog.getByRole("button", { name: "Close" }).click();
+      await page.locator("dialog").waitFor({ state: "detached" });
+    },
     async step(name) {
       console.log(`step: ${name}`);
       assert.equal((await replies.next()).value, "done");

@@ -254,6 +254,19 @@ paths:
         "200":
           description: The current state
           content: {application/json: {schema: {$ref: "#/components/schemas/Recovery"}}}
+  /v1/usage:
+    get:
+      operationId: showUsage
+      x-role: read
+      summary: The memory and CPU that hosts and VMs use
+      parameters:
+        - {name: vms, in: query, description: "Also list the VMs of this host, or of all for *", schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The agents' latest reports
+          content: {application/json: {schema: {$ref: "#/components/schemas/UsageReport"}}}
+        "404": {$ref: "#/components/responses/Problem"}
   /v1/plan:
     get:
       operationId: planLoss
@@ -2161,6 +2174,48 @@ components:
         claims: {type: array, items: {$ref: "#/components/schemas/Claim"}}
         permits: {type: array, items: {$ref: "#/components/schemas/Permit"}}
         status: {oneOf: [{$ref: "#/components/schemas/CellStatus"}, {type: "null"}]}
+        usage: {type: array, items: {$ref: "#/components/schemas/HostLoad"}, description: Absent where recovery is off}
+    UsageReport:
+      type: object
+      required: [cells]
+      properties:
+        cells:
+          type: array
+          items:
+            type: object
+            required: [cell, hosts]
+            properties:
+              cell: {type: string}
+              hosts:
+                type: array
+                items: {$ref: "#/components/schemas/HostLoad"}
+                description: Those whose agents have reported lately; none where recovery is off
+    HostLoad:
+      description: The CPU figures are absent from an agent before release 0.5.
+      type: object
+      required: [host, totalMiB, availableMiB, configuredMiB, away]
+      properties:
+        host: {type: string}
+        totalMiB: {type: integer}
+        availableMiB: {type: integer, description: With free huge pages and what ZFS's cache would give back}
+        configuredMiB: {type: integer, description: Of its running VMs}
+        cpus: {type: integer}
+        cpuPercent: {type: integer, description: "Of all its CPUs, smoothed over about a minute"}
+        away:
+          type: array
+          items: {type: string}
+          description: The UUIDs of the VMs that recovery has moved away from it and that are not on their way back
+        vms:
+          type: array
+          description: Its running VMs, the largest first; absent unless the request asks for them
+          items:
+            type: object
+            required: [vm, memoryMiB]
+            properties:
+              vm: {type: string}
+              memoryMiB: {type: integer, description: As configured}
+              residentMiB: {type: integer, description: Of its process; absent until the agent has measured it}
+              cpuPercent: {type: integer, description: 100 is one full CPU}
     Host:
       description: >
         What a host says of itself, and how its peers see it. Its own fields are null while its agent does not answer.

@@ -1,11 +1,15 @@
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { change, withQuery } from "../api";
 import type { Cell, Viewer } from "../model";
 import { VmNames } from "../parts";
+import { Dialog, Signature } from "./Dialog";
 import type { Host } from "./Hosts";
 
 export const ACTIONS = {
-    drain: { label: "Drain", effect: "Its VMs migrate to other hosts, and it gets no new ones until you resume it." },
+    drain: {
+        label: "Drain",
+        effect: "Its VMs migrate to other hosts, or restart or stop if their policy says so. It gets no new ones until you resume it.",
+    },
     resume: { label: "Resume", effect: "VMs may be placed on this host again." },
     release: { label: "Release", effect: "This host was fenced. After the release it may start VMs again." },
     "confirm-dead": {
@@ -24,73 +28,41 @@ interface Props {
     onClose: () => void;
 }
 
-export interface Outcome {
-    busy?: boolean;
-    done?: boolean;
-    error?: string;
-}
-
-function send({ cell, host, action }: Props, form: HTMLFormElement): Promise<string | undefined> {
+function send({ cell, host, action }: Props, fields: Record<string, string>) {
     const target = action === "confirm-dead" && {
         counter: host.incarnation?.counter,
         bootId: host.incarnation?.bootId,
     };
-    const body = { ...Object.fromEntries(new FormData(form)), ...target };
+    const body = { ...fields, ...target };
     return change(withQuery(`v1/hosts/${host.host}/${action}`, { cell: cell.cell }), body);
 }
 
 export function ActionDialog(props: Props) {
     const { cell, host, action, viewer, onClose } = props;
-    const dialog = useRef<HTMLDialogElement>(null);
     const [typed, setTyped] = useState("");
-    const [outcome, setOutcome] = useState<Outcome>({});
-    useLayoutEffect(() => dialog.current?.showModal(), []);
     const { label, effect } = ACTIONS[action];
     const dangerous = action === "confirm-dead";
-    const ready = viewer.mayOperate && !outcome.busy && !outcome.done && (!dangerous || typed.trim() === host.host);
-    const submit = (event: Event) => {
-        event.preventDefault();
-        setOutcome({ busy: true });
-        void send(props, event.currentTarget as HTMLFormElement).then((error) => setOutcome({ done: !error, error }));
-    };
     return (
-        <dialog ref={dialog} onClose={onClose} aria-label={`${label} ${host.host}`}>
-            <form onSubmit={submit}>
-                <h2>
-                    {label}: {host.host}
-                </h2>
-                <p class={dangerous ? "notice bad" : ""}>{effect}</p>
-                {dangerous && <p>A silent host that is on hold, or has the action freeze, may still have its VMs.</p>}
-                {dangerous && <AtStake cell={cell} host={host.host} />}
-                {viewer.anonymous && (
-                    <label>
-                        Your name <input name="by" required maxLength={32} />
-                    </label>
-                )}
+        <Dialog
+            action={label}
+            subject={host.host}
+            viewer={viewer}
+            dangerous={dangerous}
+            incomplete={dangerous && typed.trim() !== host.host}
+            send={(fields) => send(props, fields)}
+            onClose={onClose}
+        >
+            <p class={dangerous ? "notice bad" : ""}>{effect}</p>
+            {dangerous && <p>A silent host that is on hold, or has the action freeze, may still have its VMs.</p>}
+            {dangerous && <AtStake cell={cell} host={host.host} />}
+            <Signature viewer={viewer} needsReason />
+            {dangerous && (
                 <label>
-                    Reason <input name="why" required maxLength={120} />
+                    Type the host's name{" "}
+                    <input name="host" autocomplete="off" onInput={(event) => setTyped(event.currentTarget.value)} />
                 </label>
-                {dangerous && (
-                    <label>
-                        Type the host's name{" "}
-                        <input
-                            name="host"
-                            autocomplete="off"
-                            onInput={(event) => setTyped(event.currentTarget.value)}
-                        />
-                    </label>
-                )}
-                <Result {...outcome} />
-                <footer>
-                    <button type="button" onClick={() => dialog.current?.close()}>
-                        {outcome.done || outcome.busy ? "Close" : "Cancel"}
-                    </button>
-                    <button class="primary" disabled={!ready}>
-                        {label}
-                    </button>
-                </footer>
-            </form>
-        </dialog>
+            )}
+        </Dialog>
     );
 }
 
@@ -101,13 +73,4 @@ function AtStake({ cell, host }: { cell: Cell; host: string }) {
             These VMs may then start elsewhere: <VmNames vms={vms} />
         </p>
     ) : null;
-}
-
-export function Result({ done, error }: Outcome) {
-    return (
-        <div role="alert">
-            {error && <p class="notice bad">{error}</p>}
-            {done && <p class="notice good">Accepted.</p>}
-        </div>
-    );
 }

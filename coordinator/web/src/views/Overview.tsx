@@ -6,6 +6,7 @@ import { Alerts } from "./Alerts";
 import { Attention } from "./Attention";
 import { Hosts, HostSummary } from "./Hosts";
 import { Latency } from "./Latency";
+import { Load } from "./Load";
 import { Migrations } from "./Migrations";
 import { Risks } from "./Risks";
 import { Timeline } from "./Timeline";
@@ -27,6 +28,7 @@ export function Overview(props: Props) {
             <Migrations cell={cell} />
             <Alerts alerts={cell.status.alerts} />
             <Risks risks={cell.status.risks} />
+            {cell.recovers && <Load {...props} />}
             <div class="columns">
                 <div class="stack">
                     <HostSummary {...props} />

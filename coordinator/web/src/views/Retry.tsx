@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
-import { change, withQuery } from "../api";
+import { change, type Outcome, withQuery } from "../api";
 import type { Cell, Viewer } from "../model";
 import type { VmCondition } from "../server";
-import { type Outcome, Result } from "./ActionDialog";
+import { Result } from "./Dialog";
 
 /** A forced retry can lose data, so only the command line offers it. */
 const ADVISES_RETRY = /qf vm retry (?!\S+ --force)/;
@@ -19,9 +19,7 @@ function RetryButton({ cell, vm }: { cell: Cell; vm: VmCondition }) {
     const [outcome, setOutcome] = useState<Outcome>({});
     const retry = () => {
         setOutcome({ busy: true });
-        void change(withQuery(`v1/vms/${vm.vm}/retry`, { cell: cell.cell }), {}).then((error) =>
-            setOutcome({ done: !error, error }),
-        );
+        void change(withQuery(`v1/vms/${vm.vm}/retry`, { cell: cell.cell }), {}).then(setOutcome);
     };
     return (
         <div class="tools retry">

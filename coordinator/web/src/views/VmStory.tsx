@@ -1,3 +1,4 @@
+import type { ComponentChildren } from "preact";
 import { useEvents, useRead, withQuery } from "../api";
 import { time } from "../format";
 import type { Cell, Viewer } from "../model";
@@ -8,6 +9,7 @@ import { Alerts } from "./Alerts";
 import { Migrations } from "./Migrations";
 import { Retry } from "./Retry";
 import { KindBadge, Timeline } from "./Timeline";
+import { useVmActions } from "./VmActions";
 
 export function VmStory({ cell, viewer, vm }: { cell: Cell; viewer: Viewer; vm: string }) {
     // Not every change of a condition is an event, so the story follows the stream's clock.
@@ -15,27 +17,44 @@ export function VmStory({ cell, viewer, vm }: { cell: Cell; viewer: Viewer; vm: 
         withQuery(`v1/vms/${encodeURIComponent(vm)}`, { cell: cell.cell }),
         Math.floor(cell.monotonicMs / 2_000),
     );
+    const { buttons, dialog } = useVmActions(cell, viewer);
     return (
-        <Listing of={{ data: data && [data], error }} empty="">
-            {([story]) =>
-                story && (
-                    <>
-                        <Condition cell={cell} viewer={viewer} story={story} />
-                        <Migrations cell={cell} vm={story.condition.vm} />
-                        <FailedStarts
-                            starts={story.failedStarts.filter(({ reason }) => !story.condition.reason.includes(reason))}
-                        />
-                        <Alerts alerts={story.condition.alerts} />
-                        <Steps story={story} />
-                        <Verdicts cell={cell} vm={story.condition.vm} />
-                    </>
-                )
-            }
-        </Listing>
+        <>
+            <Listing of={{ data: data && [data], error }} empty="">
+                {([story]) =>
+                    story && (
+                        <>
+                            <Condition cell={cell} viewer={viewer} story={story}>
+                                {buttons(story.condition)}
+                            </Condition>
+                            <Migrations cell={cell} vm={story.condition.vm} />
+                            <FailedStarts
+                                starts={story.failedStarts.filter(
+                                    ({ reason }) => !story.condition.reason.includes(reason),
+                                )}
+                            />
+                            <Alerts alerts={story.condition.alerts} />
+                            <Steps story={story} />
+                            <Verdicts cell={cell} vm={story.condition.vm} />
+                        </>
+                    )
+                }
+            </Listing>
+            {dialog}
+        </>
     );
 }
 
-function Condition({ story, ...props }: { cell: Cell; viewer: Viewer; story: Story }) {
+function Condition({
+    story,
+    children,
+    ...props
+}: {
+    cell: Cell;
+    viewer: Viewer;
+    story: Story;
+    children: ComponentChildren;
+}) {
     const { condition, headline, host, vmClass } = story;
     return (
         <Panel title={`VM ${condition.name}`}>
@@ -49,6 +68,7 @@ function Condition({ story, ...props }: { cell: Cell; viewer: Viewer; story: Sto
                 Host <HostLink host={condition.host} /> {host && <HostBadge state={host.state} />} · class {vmClass} ·{" "}
                 <code>{condition.vm}</code>
             </p>
+            {children}
         </Panel>
     );
 }

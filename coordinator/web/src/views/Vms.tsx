@@ -1,30 +1,52 @@
+import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { count } from "../format";
-import type { Cell } from "../model";
+import type { Cell, Viewer } from "../model";
 import { Badge, HostLink, Panel, Table, type Tone, VmNames } from "../parts";
 import type { VmCondition } from "../server";
 import { byUrgency, VmBadge } from "../states";
+import { useVmActions } from "./VmActions";
 
 const PAGE_SIZE = 50;
 
-const RISKS: Record<string, [tone: Tone, label: string] | undefined> = {
+const CODES: Record<string, [tone: Tone, label: string] | undefined> = {
     "at-risk": ["warn", "at risk"],
     "risk-accepted": ["plain", "risk accepted"],
+    "rule-broken": ["warn", "rule broken"],
+    "rule-yielded": ["plain", "rule yielded"],
+    "definitions-differ": ["warn", "definitions differ"],
+    "not-started": ["warn", "not started"],
+    starting: ["plain", "starting"],
+    "guest-stopping": ["plain", "shutting down"],
     "older-agent": ["plain", "older agent"],
 };
 
 /** Some clouds write UUIDs without dashes. */
-function matches({ name, vm, host, state, code }: VmCondition, words: string[]): boolean {
-    const text = `${name} ${vm} ${vm.replaceAll("-", "")} ${host} ${state} ${code}`.toLowerCase();
-    return words.every((word) => text.includes(word));
+function searchText({ name, vm, host, state, code }: VmCondition): string {
+    return `${name} ${vm} ${vm.replaceAll("-", "")} ${host} ${state} ${code}`.toLowerCase();
 }
 
-export function Vms({ cell, host }: { cell: Cell; host: string | null }) {
-    const rows = useMemo(() => [...cell.vms].sort(byUrgency), [cell.vms]);
+function isCalm({ state, code }: VmCondition): boolean {
+    return (state === "running" || state === "stopped") && CODES[code]?.[0] !== "warn";
+}
+
+/** VMs with a problem come first. */
+function indexed({ vms, stopped }: Cell) {
+    const active = new Set(vms.map(({ vm }) => vm));
+    return [...vms, ...stopped.filter(({ vm }) => !active.has(vm))]
+        .sort((a, b) => Number(isCalm(a)) - Number(isCalm(b)) || byUrgency(a, b))
+        .map((vm) => ({ vm, text: searchText(vm) }));
+}
+
+export function Vms({ cell, viewer, host }: { cell: Cell; viewer: Viewer; host: string | null }) {
+    const rows = useMemo(() => indexed(cell), [cell.vms, cell.stopped]);
+    const { buttons, dialog } = useVmActions(cell, viewer);
     const [{ search, wanted }, show] = useState({ search: "", wanted: 0 });
     const found = useMemo(() => {
         const words = search.toLowerCase().split(/\s+/);
-        return rows.filter((row) => (!host || row.host === host) && matches(row, words));
+        return rows
+            .filter(({ vm, text }) => (!host || vm.host === host) && words.every((word) => text.includes(word)))
+            .map(({ vm }) => vm);
     }, [rows, host, search]);
     const pages = Math.max(1, Math.ceil(found.length / PAGE_SIZE));
     const page = Math.min(wanted, pages - 1);
@@ -40,26 +62,39 @@ export function Vms({ cell, host }: { cell: Cell; host: string | null }) {
                 <span class="note" role="status">
                     {count(found.length, "VM")}, page {page + 1} of {pages}
                 </span>
-                <button disabled={page === 0} onClick={() => show({ search, wanted: page - 1 })}>
-                    Previous
-                </button>
-                <button disabled={page === pages - 1} onClick={() => show({ search, wanted: page + 1 })}>
-                    Next
-                </button>
+                {pages > 1 && (
+                    <div class="actions">
+                        <button disabled={page === 0} onClick={() => show({ search, wanted: page - 1 })}>
+                            Previous
+                        </button>
+                        <button disabled={page === pages - 1} onClick={() => show({ search, wanted: page + 1 })}>
+                            Next
+                        </button>
+                    </div>
+                )}
             </div>
-            <VmTable cell={cell} rows={found.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE)} />
+            <VmTable cell={cell} rows={found.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE)} buttons={buttons} />
+            {dialog}
         </Panel>
     );
 }
 
-function RiskBadge({ code }: { code: string }) {
-    const risk = RISKS[code];
-    return risk ? <Badge tone={risk[0]}>{risk[1]}</Badge> : null;
+function CodeBadge({ code }: { code: string }) {
+    const look = CODES[code];
+    return look ? <Badge tone={look[0]}>{look[1]}</Badge> : null;
 }
 
-function VmTable({ cell, rows }: { cell: Cell; rows: VmCondition[] }) {
+function VmTable({
+    cell,
+    rows,
+    buttons,
+}: {
+    cell: Cell;
+    rows: VmCondition[];
+    buttons: (vm: VmCondition) => ComponentChildren;
+}) {
     return (
-        <Table columns={["Name", "Host", "State", "Reason"]}>
+        <Table columns={["Name", "Host", "State", "Reason", ""]} class="vms">
             {rows.map((row) => (
                 <tr key={row.vm}>
                     <th scope="row">
@@ -70,7 +105,7 @@ function VmTable({ cell, rows }: { cell: Cell; rows: VmCondition[] }) {
                         {row.destination && ` → ${row.destination}`}
                     </td>
                     <td class="name">
-                        <VmBadge state={row.state} /> <RiskBadge code={row.code} />{" "}
+                        <VmBadge state={row.state} /> <CodeBadge code={row.code} />{" "}
                         {cell.unprotected.includes(row.vm) && <Badge tone="plain">not protected</Badge>}
                     </td>
                     <td class="text">
@@ -81,6 +116,7 @@ function VmTable({ cell, rows }: { cell: Cell; rows: VmCondition[] }) {
                             </p>
                         ))}
                     </td>
+                    <td>{buttons(row)}</td>
                 </tr>
             ))}
         </Table>

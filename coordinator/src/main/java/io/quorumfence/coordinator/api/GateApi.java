@@ -82,6 +82,10 @@ public final class GateApi {
         new FenceRequests(vertx, gate, history, pictures.names()).route(router);
         new HoldApi(vertx, gate, history).route(router);
         router.get("/v1/hosts").handler(this::hosts);
+        router.get("/v1/usage")
+                .handler(request -> HostLoads.report(
+                                Records.named(request, gate), pictures::planner, request.queryParam("vms"))
+                        .send(request));
         router.get("/v1/hosts/:host").handler(Bodies.handler(OneHost.endpoint(gate, this::host)));
         Bodies.post(
                 router,
@@ -178,7 +182,12 @@ public final class GateApi {
                         new Hosts(
                                 StatusApi.worst(cells),
                                 Callers.warnings(request),
-                                cells.stream().map(HostViews::cell).toList()))
+                                cells.stream()
+                                        .map(cell -> HostViews.cell(
+                                                cell,
+                                                pictures.planner(
+                                                        cell.view().state().cell())))
+                                        .toList()))
                 .send(request);
     }
 

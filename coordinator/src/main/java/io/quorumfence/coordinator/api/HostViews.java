@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.LostVms;
 import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostTerms;
 import io.quorumfence.coordinator.core.status.HostView;
@@ -36,7 +37,7 @@ final class HostViews {
 
     private HostViews() {}
 
-    static Hosts.CellHosts cell(CellPicture picture) {
+    static Hosts.CellHosts cell(CellPicture picture, Optional<Planner> recovery) {
         CellView view = picture.view();
         CellStatus status = picture.status();
         return new Hosts.CellHosts(
@@ -49,7 +50,9 @@ final class HostViews {
                 view.hosts().stream().map(host -> summary(host, picture)).toList(),
                 claims(view, claim -> true),
                 permits(view, permit -> true),
-                status);
+                status,
+                recovery.map(planner -> HostLoads.of(planner, view, host -> false))
+                        .orElse(null));
     }
 
     static HostDetail host(HostId host, CellPicture picture) {

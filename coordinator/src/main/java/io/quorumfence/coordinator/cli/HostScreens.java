@@ -7,8 +7,10 @@ import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.Permit;
+import io.quorumfence.coordinator.view.UsageReport;
 import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +38,7 @@ final class HostScreens {
             Optional.ofNullable(cell.failover()).map(StatusScreen::failover).ifPresent(lines::addAll);
         }
         lines.add("");
-        lines.addAll(table(cell.hosts()));
+        lines.addAll(table(cell));
         lines.add("");
         Optional.ofNullable(cell.failover())
                 .ifPresent(outlook ->
@@ -51,10 +53,14 @@ final class HostScreens {
         return lines;
     }
 
-    static List<String> table(List<Host> hosts) {
+    static List<String> table(Hosts.CellHosts cell) {
+        Map<String, List<String>> loads = new HashMap<>();
+        Text.orNone(cell.usage()).forEach(load -> loads.put(load.host(), figures(load)));
+        List<String> headings = loads.isEmpty() ? List.of() : List.of("MEMORY IN USE", "CONFIGURED", "CPU");
         Table table = new Table()
-                .row("HOST", "STATE", "VMS", "LEASE", "SEEN ON STORAGE", "SEEN ON NETWORK", "SELF-FENCING", "VERSION");
-        for (Host host : hosts) {
+                .row("HOST", "STATE", "VMS", "LEASE", "SEEN ON STORAGE", "SEEN ON NETWORK", "SELF-FENCING", "VERSION")
+                .more(headings);
+        for (Host host : cell.hosts()) {
             table.row(
                     host.host(),
                     state(host) + (host.condition() != null && host.condition().drained() ? ", drained" : ""),
@@ -66,8 +72,20 @@ final class HostScreens {
                     youngest(host, Host.Sighting::networkAgeMs),
                     selfFencing(host),
                     Objects.requireNonNullElse(host.version(), "-"));
+            table.more(loads.getOrDefault(host.host(), Collections.nCopies(headings.size(), "-")));
         }
         return table.lines();
+    }
+
+    private static List<String> figures(UsageReport.HostLoad load) {
+        return List.of(
+                gibibytes(load.totalMiB() - load.availableMiB()) + " of " + gibibytes(load.totalMiB()) + " GiB",
+                load.configuredMiB() < 1_024 ? load.configuredMiB() + " MiB" : gibibytes(load.configuredMiB()) + " GiB",
+                load.cpus() == null ? "-" : load.cpuPercent() + " % of " + load.cpus());
+    }
+
+    private static String gibibytes(long sizeMiB) {
+        return String.format(Locale.ROOT, "%.1f", sizeMiB / 1_024.0);
     }
 
     private static String state(Host host) {

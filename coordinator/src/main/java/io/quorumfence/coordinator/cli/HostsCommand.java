@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code qf hosts}. */
-@Command(name = "hosts", description = "Lists the hosts of all cells.")
+@Command(name = "hosts", description = "Lists the hosts of all cells, with their memory and CPU load.")
 final class HostsCommand implements Runnable {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -19,7 +19,7 @@ final class HostsCommand implements Runnable {
         List<String> lines = new ArrayList<>();
         for (Hosts.CellHosts cell : hosts.value().cells()) {
             lines.add("cell " + cell.cell());
-            lines.addAll(Text.indented(HostScreens.table(cell.hosts())));
+            lines.addAll(Text.indented(HostScreens.table(cell)));
         }
         hosts.print(qf, lines);
     }

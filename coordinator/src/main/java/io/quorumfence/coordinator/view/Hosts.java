@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ public record Hosts(Health verdict, @Nullable List<String> warnings, List<CellHo
      *
      * @param problems one line for each reason why the cell is not healthy
      * @param recordVersion null while no agent shows the cell record
+     * @param usage as in {@link UsageReport}, without the VMs; absent where recovery is off
      */
     public record CellHosts(
             String cell,
@@ -25,5 +27,22 @@ public record Hosts(Health verdict, @Nullable List<String> warnings, List<CellHo
             List<Host> hosts,
             List<Claim> claims,
             List<Permit> permits,
-            @Nullable CellStatus status) {}
+            @Nullable CellStatus status,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            List<UsageReport.HostLoad> usage) {
+        public CellHosts(
+                String cell,
+                Health verdict,
+                List<String> problems,
+                @Nullable Failover failover,
+                @Nullable RiskSummary risks,
+                @Nullable Long recordVersion,
+                List<Host> hosts,
+                List<Claim> claims,
+                List<Permit> permits,
+                @Nullable CellStatus status) {
+            this(cell, verdict, problems, failover, risks, recordVersion, hosts, claims, permits, status, null);
+        }
+    }
 }

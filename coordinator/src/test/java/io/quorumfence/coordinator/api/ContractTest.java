@@ -29,6 +29,7 @@ import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.coordinator.view.StartAnswer;
 import io.quorumfence.coordinator.view.Status;
 import io.quorumfence.coordinator.view.Stopping;
+import io.quorumfence.coordinator.view.UsageReport;
 import io.quorumfence.coordinator.view.VmListing;
 import io.quorumfence.coordinator.view.VmStory;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -58,6 +59,7 @@ class ContractTest {
             Map.entry("listVms", VmListing.class),
             Map.entry("explainVm", VmStory.class),
             Map.entry("listHosts", Hosts.class),
+            Map.entry("showUsage", UsageReport.class),
             Map.entry("showHost", HostDetail.class),
             Map.entry("releaseHost", Receipts.Released.class),
             Map.entry("showRecovery", Recovery.class),

@@ -5,18 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.TokenFile;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.coordinator.fake.FakeCell;
 import io.quorumfence.coordinator.fake.FakeIncident;
 import io.quorumfence.coordinator.fake.FakeRecovery;
+import io.quorumfence.coordinator.fake.FullHosts;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.SecuredCoordinator;
 import io.quorumfence.coordinator.fake.Waits;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmOrigin;
+import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.testkit.BrowserScript;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -155,6 +163,57 @@ class LivePageTest {
             assertThat(cell.edits)
                     .anySatisfy(sent ->
                             assertThat(sent.body().getJsonArray("retries")).containsExactly(db.toString()));
+        }
+    }
+
+    @Test
+    void drawsFullHostsAndLetsOnlyAnOperatorMoveVms() throws Exception {
+        try (Rig rig = new Rig(directory, List.of("kvm1", "kvm2", "kvm3", "kvm4"));
+                FullHosts cell = new FullHosts(rig, 90);
+                SecuredCoordinator api = new SecuredCoordinator(
+                        rig,
+                        directory,
+                        AccessConfig.DEFAULT_REQUESTS_PER_SECOND,
+                        Map.of(FakeCell.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART)))) {
+            for (String name : List.of("away-1", "away-2")) {
+                VmId vm = cell.recovery.publish(name, "kvm1", List.of(), entry -> entry);
+                Machine machine = Objects.requireNonNull(cell.recovery.entry(vm).machine());
+                rig.cell.names.put(vm, name);
+                cell.recovery.move(vm, "kvm4", VmOrigin.Cause.FAILURE);
+                cell.recovery.change(
+                        vm,
+                        entry -> entry.described(
+                                entry.profile(), machine.on(entry.at().host())));
+            }
+            BrowserScript.run(
+                    "full-hosts.js",
+                    Map.of(
+                            "QF_COORDINATOR",
+                            api.url(),
+                            "READ_TOKEN",
+                            api.secret(Role.READ),
+                            "OPERATE_TOKEN",
+                            api.secret(Role.OPERATE)),
+                    Map.of());
+
+            assertThat(rig.cell.names.keySet().stream()
+                            .map(cell.recovery::setByOperators)
+                            .filter(set -> !set.equals(VmPolicy.UNSET)))
+                    .as("only the fields that the operator has changed, and has not reset")
+                    .containsExactly(new VmPolicy(null, -5, List.of(new HostId("kvm2")), List.of("<b>", "shop"), null)
+                            .over(VmPolicy.ofPlacement(null, List.of("db"), null, "stop")));
+        }
+    }
+
+    @Test
+    void staysSmallWithFiveThousandVms() throws Exception {
+        try (Rig rig = new Rig(
+                        directory,
+                        IntStream.rangeClosed(1, 56)
+                                .mapToObj("kvm%02d"::formatted)
+                                .toList());
+                FullHosts cell = new FullHosts(rig, 90)) {
+            BrowserScript.run("many-vms.js", Map.of("QF_COORDINATOR", cell.recovery.url()), Map.of());
         }
     }
 

@@ -14,6 +14,7 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmOrigin;
+import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
@@ -124,6 +125,14 @@ public final class FakeRecovery implements AutoCloseable {
         change(vm, entry -> entry.aborted(new HostId("h2"), VmFailure.Abort.AGENT, "it made no progress for 60 s"));
     }
 
+    synchronized RecoveryCalls.Feed since(long seen) {
+        return new RecoveryCalls.Feed(new RecoveryCalls.Cursor("fake", catalog.sequence()), catalog.since(seen));
+    }
+
+    public synchronized VmPolicy setByOperators(VmId vm) {
+        return catalog.setByOperators(vm);
+    }
+
     public synchronized VmEntry entry(VmId vm) {
         return catalog.vm(vm).orElseThrow();
     }
@@ -175,13 +184,18 @@ public final class FakeRecovery implements AutoCloseable {
         if (!migrates) {
             return Optional.empty();
         }
-        VmEntry entry = entry(VmId.of(order.getString("vm")));
-        FakeAgent to = rig.cell.agent(order.getString("destination"));
-        VmOrigin origin = catalog.origin(entry).moved(entry, to.host(), VmOrigin.Cause.MAINTENANCE, entry.run());
+        move(VmId.of(order.getString("vm")), order.getString("destination"), VmOrigin.Cause.MAINTENANCE);
+        return Optional.of(json(RecoveryCalls.Receipt.ACCEPTED));
+    }
+
+    /** Recovery has moved the VM. */
+    public synchronized void move(VmId vm, String destination, VmOrigin.Cause cause) {
+        VmEntry entry = entry(vm);
+        FakeAgent to = rig.cell.agent(destination);
+        VmOrigin origin = catalog.origin(entry).moved(entry, to.host(), cause, entry.run());
         VmEntry moved =
                 entry.started(new VmEntry.Location(to.host(), to.life().bootId(), entry.run() + 1), entry.profile());
         catalog.merge(new Catalog.Changes(List.of(moved), List.of(), List.of(), null, null, List.of(origin)));
-        return Optional.of(json(RecoveryCalls.Receipt.ACCEPTED));
     }
 
     private void replace(VmEntry entry) {

@@ -5,6 +5,8 @@ import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.TokenFile;
 import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.model.CellId;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.net.URI;
@@ -29,6 +31,10 @@ public final class SecuredCoordinator implements AutoCloseable {
     private final HttpClient http;
 
     public SecuredCoordinator(Rig rig, Path directory, int requestsPerSecond) {
+        this(rig, directory, requestsPerSecond, Map.of());
+    }
+
+    public SecuredCoordinator(Rig rig, Path directory, int requestsPerSecond, Map<CellId, RecoverySettings> recovery) {
         this.rig = rig;
         tokenFile = directory.resolve("tokens");
         for (Role role : Role.values()) {
@@ -41,11 +47,16 @@ public final class SecuredCoordinator implements AutoCloseable {
                 server.ca(),
                 Map.of("cloud", Role.GATE),
                 requestsPerSecond);
-        coordinator = Coordinator.start(
-                rig.config(directory.resolve("secured.db").toString()).with(access));
+        coordinator =
+                Coordinator.start(rig.config(directory.resolve("secured.db").toString())
+                        .with(access)
+                        .recovering(recovery));
         http = client(null);
         Waits.until(
-                "all agents are polled", () -> send("GET /health", "").body().contains("\"answering\":3"));
+                "all agents are polled",
+                () -> send("GET /health", "")
+                        .body()
+                        .contains("\"answering\":" + rig.cell.agents().size()));
     }
 
     public String url() {

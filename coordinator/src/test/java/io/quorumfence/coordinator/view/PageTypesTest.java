@@ -31,27 +31,20 @@ class PageTypesTest {
     private static final Pattern FIELD = Pattern.compile("^(\\w+)(\\??): (.+?)( \\| null)?$");
     private static final Pattern WORD = Pattern.compile("\"(.+?)\"");
 
-    private static final Map<String, Class<?>> ANSWERS = Map.of(
-            "Caller",
-            Receipts.Caller.class,
-            "LiveState",
-            Live.State.class,
-            "LiveVm",
-            Live.Vm.class,
-            "LatencySample",
-            Live.LatencySample.class,
-            "VmStory",
-            VmStory.class,
-            "Events",
-            Event.Events.class,
-            "Audit",
-            Audit.class,
-            "IncidentList",
-            IncidentSummary.IncidentList.class,
-            "HookPage",
-            HostReports.HookPage.class,
-            "ShadowPage",
-            HostReports.ShadowPage.class);
+    private static final Map<String, Class<?>> ANSWERS = Map.ofEntries(
+            Map.entry("UsageReport", UsageReport.class),
+            Map.entry("LossPlan", Recovery.LossPlan.class),
+            Map.entry("VmWithPolicy", Receipts.VmWithPolicy.class),
+            Map.entry("Caller", Receipts.Caller.class),
+            Map.entry("LiveState", Live.State.class),
+            Map.entry("LiveVm", Live.Vm.class),
+            Map.entry("LatencySample", Live.LatencySample.class),
+            Map.entry("VmStory", VmStory.class),
+            Map.entry("Events", Event.Events.class),
+            Map.entry("Audit", Audit.class),
+            Map.entry("IncidentList", IncidentSummary.IncidentList.class),
+            Map.entry("HookPage", HostReports.HookPage.class),
+            Map.entry("ShadowPage", HostReports.ShadowPage.class));
 
     private static final Map<String, Set<Class<?>>> SCALARS = Map.of(
             "string", Set.of(String.class),
