@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -92,7 +93,14 @@ final class DrainCommands {
                     answer.print(qf, lines);
                     return empty ? Exit.OK : stuck >= STUCK_LOOKS ? Exit.REFUSED : Exit.PENDING;
                 }
-                progress.show(qf, MigrationLines.ofHost(cell, host));
+                progress.show(
+                        qf,
+                        Stream.concat(
+                                        MigrationLines.ofHost(cell, host).stream(),
+                                        left.stream()
+                                                .filter(PlannedVm::shutsDownInDrain)
+                                                .map(vm -> vm.name() + ": " + vm.detail()))
+                                .toList());
             }
         }
 
@@ -119,6 +127,8 @@ final class DrainCommands {
 
         private static boolean occupies(PlannedVm vm, String host) {
             boolean down = Set.of("held", "left-alone").contains(vm.state()) || RecoveryRefusal.NO_HOST.is(vm.code());
+            // A VM that the drain has shut down has left only when it runs again.
+            down &= !(vm.isStuck() && hasMaintenance(vm, "restart"));
             return host.equals(vm.destination()) || (host.equals(vm.host()) && !down);
         }
     }
@@ -149,9 +159,34 @@ final class DrainCommands {
             Qf qf = RecoveryScreens.root(spec);
             long endNs = wait.endNs();
             Received<Receipts.DrainState> answer = change.send(qf, "/resume", returnVms);
-            return awaitReturns(
-                    qf, answer, List.of("RESUMED: host " + answer.value().host() + " takes VMs again"), endNs);
+            List<String> lines =
+                    new ArrayList<>(List.of("RESUMED: host " + answer.value().host() + " takes VMs again"));
+            int started = awaitStarts(qf, answer.value(), lines, endNs);
+            return Math.max(started, awaitReturns(qf, answer, lines, endNs));
         }
+
+        /** Waits for the VMs that the drain has kept off, and adds those that do not run to the lines. */
+        private static int awaitStarts(Qf qf, Receipts.DrainState resumed, List<String> lines, long endNs)
+                throws InterruptedException {
+            for (int stuck = 0; ; Thread.sleep(MoveWait.LOOK_MS)) {
+                List<PlannedVm> off = MoveWait.look(qf, resumed.cell()).vms().stream()
+                        .filter(vm -> vm.host().equals(resumed.host()) && hasMaintenance(vm, "stop"))
+                        .filter(vm -> !vm.state().equals("running") && !RecoveryRefusal.RESTART_OFF.is(vm.code()))
+                        .toList();
+                stuck = off.stream()
+                                .anyMatch(vm -> Set.of("waiting", "starting").contains(vm.state()))
+                        ? 0
+                        : stuck + 1;
+                if (off.isEmpty() || stuck >= MoveWait.BLOCKED_LOOKS || System.nanoTime() >= endNs) {
+                    lines.addAll(RecoveryScreens.table(off));
+                    return off.isEmpty() ? Exit.OK : stuck >= MoveWait.BLOCKED_LOOKS ? Exit.REFUSED : Exit.PENDING;
+                }
+            }
+        }
+    }
+
+    private static boolean hasMaintenance(PlannedVm vm, String word) {
+        return vm.policy() != null && word.equals(vm.policy().maintenance());
     }
 
     @Command(

@@ -12,7 +12,7 @@ final class MoveWait {
     static final long LOOK_MS = 500;
 
     /** A host that has just booted needs some seconds to check the VMs' disks. */
-    private static final int BLOCKED_LOOKS = 30;
+    static final int BLOCKED_LOOKS = 30;
 
     @Option(
             names = "--wait",

@@ -50,9 +50,14 @@ final class PlanCommand implements Callable<Integer> {
                 Objects.toString(vm.destination(), "-"),
                 RecoveryScreens.reason(vm)));
         List<String> lines = new ArrayList<>(vms.isEmpty() ? List.of() : table.lines());
+        long shutDown =
+                lost == null ? vms.stream().filter(PlannedVm::shutsDownInDrain).count() : 0;
         lines.add("without " + plan.value().lose() + ": "
-                + vms.stream().filter(vm -> vm.destination() != null).count()
+                + vms.stream()
+                        .filter(vm -> vm.destination() != null && !vm.shutsDownInDrain())
+                        .count()
                 + (lost == null ? " would migrate, " : " would restart, ")
+                + (shutDown == 0 ? "" : shutDown + " would shut down, ")
                 + vms.stream().filter(PlannedVm::isStuck).count() + " would not fit");
         Recovery.Estimate estimate = plan.value().estimate();
         if (estimate != null) {

@@ -43,21 +43,22 @@ record RebootPlan(List<String> lines, List<String> stuck) {
                 Optional<PlannedVm> move = Optional.ofNullable(planned.get(vm.vm()));
                 Optional<String> destination =
                         Optional.ofNullable(vm.destination()).or(() -> move.map(PlannedVm::destination));
-                if (destination.isPresent()) {
+                if (move.filter(PlannedVm::shutsDownInDrain).isPresent()) {
+                    staying.add("    " + vm.name() + " WILL BE SHUT DOWN by its policy: "
+                            + move.get().detail());
+                } else if (destination.isPresent()) {
                     byDestination
                             .computeIfAbsent(destination.get(), key -> new ArrayList<>())
                             .add(vm.name());
-                    continue;
-                }
-                if (out.isPresent()) {
+                } else if (out.isPresent()) {
                     staying.add("    " + vm.name() + " is planned once " + out.get() + " is back");
-                    continue;
-                }
-                boolean mayStop = round.mayStop(vm.vm(), vm.name());
-                staying.add("    " + vm.name() + (mayStop ? " WILL BE SHUT DOWN: " : " CANNOT MOVE: ")
-                        + move.map(PlannedVm::detail).orElse("recovery does not have its definition"));
-                if (!mayStop) {
-                    stuck.add(vm.name());
+                } else {
+                    boolean mayStop = round.mayStop(vm.vm(), vm.name());
+                    staying.add("    " + vm.name() + (mayStop ? " WILL BE SHUT DOWN: " : " CANNOT MOVE: ")
+                            + move.map(PlannedVm::detail).orElse("recovery does not have its definition"));
+                    if (!mayStop) {
+                        stuck.add(vm.name());
+                    }
                 }
             }
             String going = byDestination.entrySet().stream()

@@ -3,6 +3,8 @@ package io.quorumfence.coordinator.view;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quorumfence.model.message.RecoveryRefusal;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,15 @@ public record PlannedVm(
         @Nullable String destination,
         @Nullable Long memoryMiB,
         @Nullable Policy policy) {
+    /** Whether a drain shuts it down, or would, where it migrates other VMs. */
+    public boolean shutsDownInDrain() {
+        return Stream.of(
+                        RecoveryRefusal.MAINTENANCE_RESTART,
+                        RecoveryRefusal.MAINTENANCE_STOP,
+                        RecoveryRefusal.GUEST_STOPPING)
+                .anyMatch(why -> why.is(code));
+    }
+
     /** Whether it stays where it is until something changes. */
     public boolean isStuck() {
         return state.equals("blocked") || state.equals("held");

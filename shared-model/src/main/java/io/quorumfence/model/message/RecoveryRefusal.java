@@ -140,6 +140,10 @@ public enum RecoveryRefusal implements RefusalCode {
             "shutdown-ignored",
             "The VM's guest has not shut down for the maintenance of its host.",
             "Shut it down from inside, or run virsh destroy VM on HOST. To ask it again, run qf vm retry VM."),
+    MAINTENANCE_RESTART(
+            "maintenance-restart",
+            "The VM's policy has a drain shut it down, and start it on another host.",
+            "No action is needed."),
     MAINTENANCE_STOP(
             "maintenance-stop",
             "The VM's policy keeps it off during the maintenance of its host.",

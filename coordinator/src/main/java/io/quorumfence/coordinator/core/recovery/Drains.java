@@ -51,6 +51,7 @@ final class Drains {
 
     private record Sent(Migrate order, long atNs) {}
 
+    private final MaintenanceStops stops = new MaintenanceStops();
     private final Map<VmId, Sent> sent = new TreeMap<>();
     private final Map<Long, Long> endedNs = new TreeMap<>();
     private final Map<VmId, Long> underWayNs = new TreeMap<>();
@@ -66,6 +67,7 @@ final class Drains {
                         .vm(order.vm())
                         .filter(entry -> pass.runs(entry) && !entry.at().host().equals(order.destination()))
                         .ifPresent(entry -> underWay(pass, entry, order.destination())));
+        stops.reserve(pass);
     }
 
     void step(Pass pass) {
@@ -87,10 +89,17 @@ final class Drains {
                 .filter(entry -> !pass.outlooks.containsKey(entry.vm()))
                 .toList();
         // A VM that a shutdown leaves behind needs the room for its restart.
-        Map<VmId, HostId> destinations = pass.placer.place(demands(open));
+        Map<VmId, HostId> destinations = pass.placer.place(demands(pass, open));
+        stops.step(
+                pass,
+                open.stream()
+                        .filter(entry -> MaintenanceStops.applyTo(pass.catalog, entry))
+                        .toList(),
+                destinations);
         List<VmEntry> due = new ArrayList<>(open);
+        due.removeIf(entry -> pass.outlooks.containsKey(entry.vm()));
         pass.shuttingDown.forEach((host, wait) -> {
-            List<VmEntry> movable = open.stream()
+            List<VmEntry> movable = due.stream()
                     .filter(entry -> entry.at().host().equals(host) && destinations.containsKey(entry.vm()))
                     .toList();
             ShutdownQueue queue = new ShutdownQueue(pass, host, wait, movable);
@@ -127,10 +136,11 @@ final class Drains {
         due.stream().sorted(pass.smallestFirst()).forEach(attempt);
     }
 
-    private static List<Demand> demands(List<VmEntry> leaving) {
+    private static List<Demand> demands(Pass pass, List<VmEntry> leaving) {
         return leaving.stream()
-                .filter(Drains::isNotAborted)
-                .map(Demand::migration)
+                .flatMap(entry -> MaintenanceStops.applyTo(pass.catalog, entry)
+                        ? MaintenanceStops.demand(pass, entry).stream()
+                        : Stream.of(entry).filter(Drains::isNotAborted).map(Demand::migration))
                 .toList();
     }
 
@@ -145,17 +155,21 @@ final class Drains {
                 .inOrder(vm -> (vm.at().host().equals(host)
                                 || pass.isBeingEmptied(vm.at().host()))
                         && pass.runs(vm)
-                        && !pass.isMigrating(vm))
+                        && !pass.outlooks.containsKey(vm.vm()))
                 .stream()
                 .map(vm -> vm.at().host().equals(host) ? vm.cleared() : vm)
                 .toList();
-        Map<VmId, HostId> destinations = pass.placer.place(demands(leaving).stream()
+        Map<VmId, HostId> destinations = pass.placer.place(demands(pass, leaving).stream()
                 .map(demand -> demand.onlyTo(other -> !other.equals(host)))
                 .toList());
         for (VmEntry entry : leaving) {
-            pass.show(Optional.ofNullable(destinations.get(entry.vm()))
-                    .map(VmOutlook.of(entry, Phase.MIGRATING, "", "")::to)
-                    .orElseGet(() -> unmoved(pass, entry)));
+            Optional<HostId> destination = Optional.ofNullable(destinations.get(entry.vm()));
+            pass.show(
+                    MaintenanceStops.applyTo(pass.catalog, entry)
+                            ? MaintenanceStops.plan(pass, entry, destination)
+                            : destination
+                                    .map(VmOutlook.of(entry, Phase.MIGRATING, "", "")::to)
+                                    .orElseGet(() -> unmoved(pass, entry)));
         }
         pass.showUnknown(host);
         return pass.outlooks.values().stream()
@@ -190,6 +204,9 @@ final class Drains {
         }
         if (pass.facts.onHold()) {
             return "the cell is on hold";
+        }
+        if (MaintenanceStops.applyTo(pass.catalog, entry)) {
+            return "its maintenance policy rules a migration out, so only qf host drain takes it away";
         }
         if (Aborts.barEvacuation(pass, entry)) {
             return "qf vm retry " + entry.profile().name() + " tries its migration again";
@@ -255,6 +272,7 @@ final class Drains {
         return pass.runs(entry)
                 && !pass.outlooks.containsKey(entry.vm())
                 && !pass.facts.ignored().contains(entry.vm())
+                && !MaintenanceStops.applyTo(pass.catalog, entry)
                 && pass.ailing(entry).isEmpty()
                 && !Aborts.barEvacuation(pass, entry);
     }

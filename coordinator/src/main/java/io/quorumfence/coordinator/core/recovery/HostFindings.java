@@ -7,6 +7,7 @@ import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
 import io.quorumfence.model.recovery.VolumeFact;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 final class HostFindings {
     final RecoveryCalls.Capacity capacity;
     final HostVitals vitals;
+    final Map<VmId, StopCalls.Asked> stopping = new HashMap<>();
     private final HostId host;
     private final Set<Capability> supported;
     private final Set<String> missing;
@@ -35,6 +37,8 @@ final class HostFindings {
         this.host = host;
         capacity = report.capacity();
         supported = report.supported();
+        Optional.ofNullable(report.stops())
+                .ifPresent(stops -> stops.guests().forEach(guest -> stopping.put(guest.vm(), guest)));
         vitals = new HostVitals(
                 capacity.survey() == null ? null : capacity.survey().vitals());
         missing = Set.copyOf(capacity.missing());

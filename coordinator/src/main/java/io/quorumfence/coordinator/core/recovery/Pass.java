@@ -10,12 +10,14 @@ import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.PlannedStop;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +47,9 @@ final class Pass {
 
     /** Hosts that are off because the whole cell is being powered down. */
     final Set<HostId> poweredDown = new HashSet<>();
+
+    /** The VMs that stay down for now, as {@link PlannedWaits} has decided. */
+    final Map<VmId, VmOutlook> parked = new HashMap<>();
 
     private final Confirmations confirmations;
     private final Holds holds;
@@ -175,7 +180,8 @@ final class Pass {
     }
 
     boolean isLeftAlone(VmEntry entry) {
-        return facts.ignored().contains(entry.vm()) || !catalog.policy(entry).restartOrDefault();
+        return facts.ignored().contains(entry.vm())
+                || (!catalog.policy(entry).restartOrDefault() && !PlannedStop.owesStart(entry));
     }
 
     /** Whether the cell survives a failure only if this VM comes back. */
@@ -185,12 +191,15 @@ final class Pass {
 
     /** Why the VM is not restarted, whatever room there is. */
     Optional<VmOutlook> exclusion(VmEntry entry) {
+        if (parked.containsKey(entry.vm())) {
+            return Optional.of(parked.get(entry.vm()));
+        }
         VmPolicy policy = catalog.policy(entry);
         if (facts.ignored().contains(entry.vm())) {
             return Optional.of(
                     VmOutlook.of(entry, Phase.LEFT_ALONE, StartRefusal.VM_NOT_PROTECTED.code(), "its class is ignore"));
         }
-        if (!policy.restartOrDefault()) {
+        if (isLeftAlone(entry)) {
             return Optional.of(VmOutlook.of(
                     entry, Phase.LEFT_ALONE, RecoveryRefusal.RESTART_OFF.code(), "its policy turns restarts off"));
         }

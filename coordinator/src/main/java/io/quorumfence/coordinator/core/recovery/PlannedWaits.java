@@ -85,6 +85,7 @@ final class PlannedWaits {
                 code == RecoveryRefusal.MAINTENANCE_STOP ? Phase.LEFT_ALONE : Phase.WAITING,
                 code.code(),
                 detail);
+        pass.parked.put(entry.vm(), outlook);
         pass.show(outlook);
     }
 }

@@ -158,6 +158,7 @@ public final class Planner {
                                 .filter(vm -> vm.phase() == Phase.MIGRATING || vm.phase() == Phase.WAITING)
                                 .flatMap(vm -> catalog.vm(vm.vm()).stream())
                                 .filter(entry -> entry.state() == VmEntry.State.RUNNING)
+                                .filter(entry -> !MaintenanceStops.applyTo(catalog, entry))
                                 .toList());
     }
 

@@ -207,13 +207,6 @@ final class Restarts {
     }
 
     private Optional<VmOutlook> pause(Pass pass, VmEntry entry) {
-        if (pass.poweredDown.contains(entry.at().host())) {
-            return Optional.of(outlook(
-                    entry,
-                    Phase.WAITING,
-                    RecoveryRefusal.CELL_POWERING_DOWN.code(),
-                    "most hosts have just been powered off; it restarts after 5 minutes, or when they boot"));
-        }
         if (edits.holds(entry.vm(), pass.nowNs)) {
             return Optional.of(outlook(
                     entry,

@@ -56,7 +56,7 @@ final class Returns {
                 .toList();
         Map<VmId, HostId> due = new HashMap<>();
         away.forEach(entry -> homes(pass, entry).stream()
-                .filter(home -> whyNotDue(pass, home)
+                .filter(home -> whyNotDue(pass, entry, home)
                         .or(() -> obstacle(pass, entry, home))
                         .isEmpty())
                 .findFirst()
@@ -98,7 +98,7 @@ final class Returns {
     }
 
     private ReturnOutlook plan(Pass pass, VmEntry entry, Home home, Map<VmId, HostId> due, Map<VmId, HostId> placed) {
-        Optional<String> notDue = whyNotDue(pass, home);
+        Optional<String> notDue = whyNotDue(pass, entry, home);
         if (notDue.isPresent()) {
             return new ReturnOutlook(entry, home.host(), State.STAYS, notDue.get());
         }
@@ -134,7 +134,7 @@ final class Returns {
                         + " behind; qf vm migrate moves the whole group");
     }
 
-    private Optional<String> whyNotDue(Pass pass, Home home) {
+    private Optional<String> whyNotDue(Pass pass, VmEntry entry, Home home) {
         RecoverySettings.Moves moves = pass.settings.moves();
         boolean isWanted = switch (home.cause()) {
             case REQUESTED -> true;
@@ -144,6 +144,9 @@ final class Returns {
         };
         if (pass.catalog.isDrained(home.host())) {
             return Optional.of(home.host() + " is drained");
+        }
+        if (MaintenanceStops.applyTo(pass.catalog, entry) && !isOwnersChoice(pass, entry)) {
+            return Optional.of("its maintenance policy rules a migration out; use qf vm shutdown and qf vm start");
         }
         if (!isWanted) {
             return Optional.of("qf host return " + home.host() + " brings it back");

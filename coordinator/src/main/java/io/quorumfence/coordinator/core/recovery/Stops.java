@@ -122,18 +122,19 @@ public final class Stops {
                             entry,
                             Phase.RUNNING,
                             RecoveryRefusal.CELL_SHUTDOWN.code(),
-                            asked(entry).isPresent()
+                            asked(pass, entry).isPresent()
                                     ? "its guest is being shut down"
                                     : "it shuts down after the VMs that start later")));
         }
     }
 
     /** What the VM's agent reports of an order to stop it. */
-    Optional<StopCalls.Asked> asked(VmEntry entry) {
-        return Stream.ofNullable(agents.get(entry.at().host()))
-                .flatMap(heard -> heard.progress.guests().stream())
-                .filter(guest -> guest.vm().equals(entry.vm()))
-                .findFirst();
+    static Optional<StopCalls.Asked> asked(Pass pass, VmEntry entry) {
+        return Optional.ofNullable(pass.reports.get(entry.at().host())).map(report -> report.stopping.get(entry.vm()));
+    }
+
+    static String libvirtSays(String trouble) {
+        return trouble.isEmpty() ? "" : "; libvirt says: " + trouble;
     }
 
     static VmOutlook stopping(VmEntry entry, Phase phase, String trouble) {
@@ -141,7 +142,7 @@ public final class Stops {
                 entry,
                 phase,
                 RecoveryRefusal.GUEST_STOPPING.code(),
-                "its guest is being shut down" + (trouble.isEmpty() ? "" : "; libvirt says: " + trouble));
+                "its guest is being shut down" + libvirtSays(trouble));
     }
 
     private void relay(Pass pass, CellOrder order) {
