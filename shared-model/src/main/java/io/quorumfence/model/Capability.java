@@ -24,6 +24,8 @@ public enum Capability {
     REPLICA_CHECKS(Release.V0_4),
     VM_ORIGINS(Release.V0_4),
     SUPERVISED_MIGRATION(Release.AFTER_0_4),
+    /** It publishes, starts and receives stopped VMs. */
+    INVENTORY(Release.ANNOUNCED),
     /** It keeps its distrust of a fence device until an operator clears it. */
     DEVICE_TRUST(Release.ANNOUNCED),
     /** It stops guests, and takes part in a shutdown of the cell. */

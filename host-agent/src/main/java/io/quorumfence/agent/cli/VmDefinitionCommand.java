@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "vm",
         mixinStandardHelpOptions = true,
-        description = "Prints and repairs the definition of a VM that is down.")
+        description = "Prints and repairs the definition of a VM that does not run.")
 public final class VmDefinitionCommand {
     private static final String FORCE = "define it although it is held or tied to another host; this can lose data";
     private static final String OTHER_DISKS =
@@ -51,6 +52,12 @@ public final class VmDefinitionCommand {
 
         @Option(names = "--stored", description = "its stored definition, with pending edits (default)")
         private boolean stored;
+
+        @Option(
+                names = "--from",
+                paramLabel = "HOST",
+                description = "whose definition, if those of a stopped VM differ")
+        private @Nullable String from;
 
         String xml(Definition definition) throws IOException {
             if (!live && !stored && ManualDefinition.disksDiffer(definition)) {
@@ -82,7 +89,7 @@ public final class VmDefinitionCommand {
     @Command(
             name = "define",
             mixinStandardHelpOptions = true,
-            description = "Defines a VM that is down on this host. Its next start uses that definition.")
+            description = "Defines a stopped or down VM on this host. Its next start uses that definition.")
     int define(
             @Mixin Target target,
             @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = "default: from the catalog")
@@ -98,7 +105,7 @@ public final class VmDefinitionCommand {
     @Command(
             name = "edit",
             mixinStandardHelpOptions = true,
-            description = "Opens the definition of a VM that is down in VISUAL or EDITOR, and defines it here.")
+            description = "Opens the definition of a stopped or down VM in VISUAL or EDITOR, and defines it here.")
     int edit(@Mixin Target target, @Option(names = "--force", description = FORCE) boolean force) {
         return run(target, repair -> {
             repair.check(force);
@@ -150,7 +157,7 @@ public final class VmDefinitionCommand {
                 throw new StartException("cannot read " + config.security().tlsKey() + "; run this as root on a host");
             }
             try (AgentPages agent = new AgentPages(config)) {
-                work.on(new VmRepair(config, agent, target.vm));
+                work.on(new VmRepair(config, agent, target.vm, Optional.ofNullable(target.from)));
             }
             return 0;
         });

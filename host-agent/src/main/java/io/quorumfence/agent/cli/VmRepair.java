@@ -8,6 +8,7 @@ import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.ManualDefinition;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.JsonObject;
@@ -27,12 +28,12 @@ final class VmRepair {
     private final VmLookup.Match vm;
     private final String name;
 
-    VmRepair(AgentConfig config, AgentPages agent, String nameOrUuid) {
+    VmRepair(AgentConfig config, AgentPages agent, String nameOrUuid, Optional<String> from) {
         this.config = config;
         this.agent = agent;
         VmLookup found = lookUp(agent, nameOrUuid);
         hookEnforces = found.hookEnforces();
-        vm = only(found, nameOrUuid);
+        vm = only(found, nameOrUuid, from);
         name = vm.entry().profile().name();
     }
 
@@ -59,30 +60,37 @@ final class VmRepair {
     void define(String xml, Consumer<String> out) throws IOException, InterruptedException {
         ManualDefinition.requireUuid(xml, vm.entry().vm());
         // An editor may have been open for long.
-        VmLookup.Match now = again();
-        if (!now.down()
-                || !now.definition().equals(vm.definition())
-                || !now.hold().equals(vm.hold())) {
+        if (again().stream()
+                .noneMatch(now -> now.down()
+                        && now.definition().equals(vm.definition())
+                        && now.hold().equals(vm.hold()))) {
             throw StartException.unavailable(
                     "VM " + name + " has started or changed meanwhile, so nothing was defined");
         }
         String digest = ManualDefinition.define(config.vms().uri(), xml, extras(), out);
+        agent.ask(
+                VmLookup.DEFINED,
+                new JsonObject(Messages.toMap(new VmLookup.Defined(vm.entry().vm(), digest))));
         out.accept("VM " + name + " is defined on " + config.cell().host() + ".");
-        if (vm.definition().extrasOrNone().autostart() && !extras().autostart()) {
+        boolean isStopped = vm.entry().state() == VmEntry.State.STOPPED;
+        if (!isStopped && vm.definition().extrasOrNone().autostart() && !extras().autostart()) {
             out.accept("It gets its autostart back when recovery starts it.");
         }
-        if (has(vm, digest)) {
+        if (!isStopped && has(vm, digest)) {
             out.accept("The definition is unchanged. If recovery holds the VM, run qf vm retry "
                     + vm.entry().vm() + (vm.hold().isEmpty() ? "." : " --force."));
             return;
         }
-        for (int look = 0; !has(again(), digest); look++) {
+        for (int look = 0; !again().stream().allMatch(now -> has(now, digest)); look++) {
             if (look == LOOKS) {
                 throw StartException.unavailable("the agent has not taken the new definition yet; see qf recovery");
             }
             Thread.sleep(LOOK_MS);
         }
-        out.accept("Its next start uses this definition; qf recovery shows the progress.");
+        out.accept(
+                isStopped
+                        ? "It stays off, and other hosts remove their older definitions. qf vm start starts it."
+                        : "Its next start uses this definition; qf recovery shows the progress.");
     }
 
     /**
@@ -96,13 +104,15 @@ final class VmRepair {
                 : new Definition.Extras(all.autostart() && hookEnforces, List.of(), List.of(), List.of(), false);
     }
 
-    private static boolean has(VmLookup.Match match, String digest) {
+    private boolean has(VmLookup.Match match, String digest) {
         Machine machine = match.entry().machine();
-        return machine != null && machine.stored().equals(digest);
+        return machine != null
+                && machine.stored().equals(digest)
+                && (machine.home().equals(config.cell().host()) || !match.down());
     }
 
-    private VmLookup.Match again() {
-        return only(lookUp(agent, vm.entry().vm().toString()), name);
+    private List<VmLookup.Match> again() {
+        return some(lookUp(agent, vm.entry().vm().toString()), name);
     }
 
     private static VmLookup lookUp(AgentPages agent, String vm) {
@@ -119,18 +129,37 @@ final class VmRepair {
         }
     }
 
-    private static VmLookup.Match only(VmLookup found, String asked) {
+    private static List<VmLookup.Match> some(VmLookup found, String asked) {
         if (found.matches().isEmpty()) {
             throw StartException.unavailable(
-                    "the catalog has no VM " + asked + "; it has only the VMs that qf recovery lists");
+                    "the catalog has no VM " + asked + "; it has only the VMs that qf vms lists");
         }
-        if (found.matches().size() > 1) {
+        return found.matches();
+    }
+
+    private static VmLookup.Match only(VmLookup found, String asked, Optional<String> from) {
+        if (some(found, asked).stream()
+                        .map(match -> match.entry().vm())
+                        .distinct()
+                        .count()
+                > 1) {
             throw StartException.unavailable("several VMs are named " + asked + "; give one of the UUIDs "
                     + Phrases.list(found.matches().stream()
                             .map(match -> match.entry().vm() + " ("
                                     + match.entry().at().host() + ")")
                             .toList()));
         }
-        return found.matches().get(0);
+        List<String> hosts = found.matches().stream()
+                .map(match -> match.entry().home().value())
+                .toList();
+        if (from.isPresent() && !hosts.contains(from.get())) {
+            throw StartException.unavailable(
+                    "the catalog has VM " + asked + " from " + Phrases.list(hosts) + ", not from " + from.get());
+        }
+        if (from.isEmpty() && hosts.size() > 1) {
+            throw StartException.unavailable(Phrases.list(hosts) + " have differing definitions of VM " + asked
+                    + "; choose one with --from HOST");
+        }
+        return found.matches().get(from.map(hosts::indexOf).orElse(0));
     }
 }

@@ -7,6 +7,7 @@ import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -63,8 +64,27 @@ final class HostActions {
                     update.vm(),
                     "update the disks in the definition",
                     job -> job.updateDisks(update.vm(), update.digest(), update.current(), update.pending()));
+        } else if (action instanceof HostAction.Receive receive) {
+            threads.execute(() -> receive(receive.launch()));
         } else if (action instanceof HostAction.AbortArrival abort) {
             once(action, abort.vm(), "end the migration", job -> job.abortArrival(abort.vm(), abort.id()));
+        }
+    }
+
+    private void receive(Hypervisor.Launch launch) {
+        Optional<String> failure = failureToReceive(launch);
+        host.hypervisor().invalidate(launch.vm());
+        host.replica().run(core -> core.inquiries().received(launch.vm(), failure, System.nanoTime()));
+    }
+
+    private Optional<String> failureToReceive(Hypervisor.Launch launch) {
+        try (Hypervisor.Session session = host.hypervisor().connect()) {
+            session.receive(launch);
+            LOG.info("The stopped VM {} is now defined on this host, as an operator has asked.", launch.vm());
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("Recovery cannot define the stopped VM {} on this host: {}", launch.vm(), e.getMessage());
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 

@@ -44,15 +44,18 @@ final class HostSurvey {
      * What the cell's VMs need of a host. Scans are far more frequent than changes of the catalog.
      *
      * @param hidden the needs that only libvirt can locate, by kind
+     * @param examined the needs of the stopped VMs that this host is describing
      */
     private record Demand(
             List<VmEntry> vms,
             Set<String> needs,
             Set<String> images,
             Map<String, Set<String>> hidden,
-            boolean hasFixedPorts) {
-        static Demand of(List<VmEntry> vms) {
+            boolean hasFixedPorts,
+            Set<String> examined) {
+        static Demand of(List<VmEntry> vms, Set<String> examined) {
             Set<String> needs = new HashSet<>(2 * vms.size());
+            needs.addAll(examined);
             for (VmEntry vm : vms) {
                 needs.addAll(vm.profile().needs());
                 Optional.ofNullable(vm.machine())
@@ -70,7 +73,8 @@ final class HostSurvey {
                     needs.stream()
                             .filter(HostResources::needsLocating)
                             .collect(Collectors.groupingBy(need -> need.split(" ", 2)[0] + " ", Collectors.toSet())),
-                    needs.stream().anyMatch(Port::isFixed));
+                    needs.stream().anyMatch(Port::isFixed),
+                    examined);
         }
     }
 
@@ -86,7 +90,7 @@ final class HostSurvey {
     private volatile List<RecoveryCalls.Obstacle> obstacles = List.of();
     private Map<String, List<String>> networks = Map.of();
     private Set<String> probed = Set.of();
-    private volatile Demand demand = Demand.of(List.of());
+    private volatile Demand demand = Demand.of(List.of(), Set.of());
     private long probedNs;
     private final UsageMeter meter = new UsageMeter(Path.of("/"));
     private volatile Optional<HostUsage> usage = Optional.empty();
@@ -98,11 +102,11 @@ final class HostSurvey {
     }
 
     /** Begins the probes that are due. The scan's thread calls it. */
-    void renew(Scan scan) throws IOException {
+    void renew(Scan scan, Set<String> examined) throws IOException {
         memory = MemoryReading.ofHost();
-        List<VmEntry> vms = host.replica().call(core -> core.catalog().entries().wanted());
-        if (!vms.equals(demand.vms)) {
-            demand = Demand.of(vms);
+        List<VmEntry> vms = host.replica().call(RecoveryCore::surveyed);
+        if (!vms.equals(demand.vms) || !examined.equals(demand.examined)) {
+            demand = Demand.of(vms, examined);
             publish(Set.of(), Map.of());
         }
         obstacles = Obstacles.find(vms, scan, demand.hasFixedPorts ? Listeners.read() : List.of(), host.bootId());
@@ -156,7 +160,7 @@ final class HostSurvey {
 
     /** Does not block. */
     RecoveryCalls.Capacity capacity(String scanTrouble) {
-        List<VmEntry> vms = host.replica().call(core -> core.catalog().entries().wanted());
+        List<VmEntry> vms = host.replica().call(RecoveryCore::surveyed);
         HostResources resources = host.resources();
         List<String> missing = vms.stream()
                 .flatMap(entry -> entry.profile().needs().stream())

@@ -7,12 +7,15 @@ import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.BeatMarks;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -31,6 +34,10 @@ final class HostWatch implements Runnable {
     private final HostActions actions;
     private final ImageChains chains;
     private final Semaphore events;
+
+    /** The needs of the inactive VMs in the latest scan. */
+    private final Set<String> examined = new HashSet<>();
+
     private volatile String trouble = "";
     private volatile long scannedFromNs = System.nanoTime();
 
@@ -61,6 +68,11 @@ final class HostWatch implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Any thread. */
+    void scanSoon() {
+        events.release();
     }
 
     /** Why the latest scan failed; empty if it did not. Any thread. */
@@ -99,7 +111,7 @@ final class HostWatch implements Runnable {
                     })
                     .forEach(actions::carryOut);
             replica.updateMarks();
-            survey.renew(scan);
+            survey.renew(scan, Set.copyOf(examined));
             trouble = "";
         } catch (IOException | RuntimeException e) {
             String now = "cannot list its VMs: " + e.getMessage();
@@ -114,6 +126,10 @@ final class HostWatch implements Runnable {
     private Scan scan() throws IOException {
         long begunNs = System.nanoTime();
         Scan.Cell cell = host.cell().get();
+        for (VmId asked : replica.call(core -> core.inquiries().takeNew())) {
+            hypervisor.invalidate(asked);
+            chains.forget(asked);
+        }
         Map<VmId, String> expected = replica.call(RecoveryCore::expected);
         Map<VmId, Hypervisor.Active> active = hypervisor.list();
         Map<VmId, Hypervisor.Stored> stored = hypervisor.stored();
@@ -124,14 +140,16 @@ final class HostWatch implements Runnable {
                 describeActive(vm.getKey(), vm.getValue()).ifPresent(found -> described.put(vm.getKey(), found));
             }
         }
-        for (VmId vm : replica.call(core -> stored.keySet().stream()
-                .filter(id -> !active.containsKey(id) && core.isDown(id, cell))
-                .toList())) {
-            hypervisor
-                    .describe(vm)
-                    .flatMap(found -> chains.withBackingFiles(vm, found))
-                    .ifPresent(found ->
-                            described.put(vm, new Scan.Described(found, resources.identify(found.parts()), List.of())));
+        examined.clear();
+        for (VmId vm : replica.call(core -> core.toDescribe(stored, active.keySet(), cell, begunNs))) {
+            Optional<Hypervisor.Description> defined = hypervisor.describe(vm);
+            Optional<Hypervisor.Description> whole = defined.flatMap(found -> chains.withBackingFiles(vm, found));
+            whole.or(() -> defined).stream()
+                    .flatMap(found -> found.parts().stream())
+                    .filter(part -> part.use().needsIdentity() || part.use() == Part.Use.AS_AT_HOME)
+                    .forEach(part -> examined.add(part.need()));
+            whole.ifPresent(found ->
+                    described.put(vm, new Scan.Described(found, resources.identify(found.parts()), List.of())));
         }
         Map<VmId, Scan.Ending> ended = new HashMap<>();
         expected.forEach((vm, name) -> {

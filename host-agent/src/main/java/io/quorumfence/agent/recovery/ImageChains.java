@@ -49,7 +49,10 @@ final class ImageChains {
         }
     }
 
-    private record Below(String digest, CompletableFuture<List<Part>> parts) {}
+    /** @param paths of the images that may exist. Tools often define a VM before they create its disk */
+    private record Above(String digest, List<Part> parts, Set<String> paths) {}
+
+    private record Below(Above above, CompletableFuture<List<Part>> parts) {}
 
     private interface Look<T> {
         T run() throws IOException;
@@ -71,6 +74,11 @@ final class ImageChains {
         active.keySet().retainAll(activeVms);
         stored.keySet().retainAll(storedVms);
         stored.keySet().removeAll(activeVms);
+    }
+
+    /** Has the headers of a stored VM's images read again. */
+    void forget(VmId vm) {
+        stored.remove(vm);
     }
 
     private Set<String> imagePaths(List<Part> parts, Collection<String> backupFiles) {
@@ -127,11 +135,15 @@ final class ImageChains {
 
     /** The description of a stored VM with its backing files; empty until their headers have been read. */
     Optional<Description> withBackingFiles(VmId vm, Description found) {
+        List<Part> present = found.parts().stream()
+                .filter(part -> !resources.sight(part).flaw().equals(Optional.of(Part.Flaw.MISSING)))
+                .toList();
+        Above above = new Above(found.stored(), found.parts(), imagePaths(present, List.of()));
         Below below = stored.compute(
                 vm,
-                (id, old) -> old != null && old.digest.equals(found.stored()) && !old.parts.isCompletedExceptionally()
+                (id, old) -> old != null && old.above.equals(above) && !old.parts.isCompletedExceptionally()
                         ? old
-                        : new Below(found.stored(), async(() -> withBackingFiles(found.parts()), true)));
+                        : new Below(above, async(() -> withBackingFiles(found.parts()), true)));
         if (!below.parts.isDone() || below.parts.isCompletedExceptionally()) {
             return Optional.empty();
         }

@@ -25,6 +25,7 @@ import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.BeatMarks;
+import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
@@ -253,6 +254,13 @@ public final class RecoveryAgent {
                 immediate(RecoveryCalls.MEMORY, false, RecoveryCalls.MemoryLimit.class, this::limit),
                 immediate(RecoveryCalls.PROCEED, false, RecoveryCalls.Shutdown.class, reported -> proceed()),
                 immediate(RecoveryCalls.RAISE, false, RecoveryCalls.Alerts.class, this::raise),
+                immediate(InventoryCalls.INQUIRE, false, InventoryCalls.Inquiry.class, this::inquire),
+                immediate(
+                        InventoryCalls.DISCARD,
+                        false,
+                        RecoveryCalls.Run.class,
+                        run -> replica.call(core -> core.inquiries().discard(run))),
+                immediate(VmLookup.DEFINED, true, VmLookup.Defined.class, this::defined),
                 immediate(
                         VmLookup.PATH,
                         true,
@@ -269,9 +277,7 @@ public final class RecoveryAgent {
                         PeerFeed.DEFINITIONS,
                         true,
                         Bundle.Request.class,
-                        request -> replica.call(core -> Bundle.of(request.vms().stream()
-                                .flatMap(vm -> core.catalog().find(vm).stream())
-                                .toList()))));
+                        request -> replica.call(core -> core.catalog().bundle(request.vms(), null))));
     }
 
     private <T extends Record> ApiCall<T> immediate(
@@ -307,6 +313,18 @@ public final class RecoveryAgent {
 
     private Receipt limit(RecoveryCalls.MemoryLimit limit) {
         commitLimitMiB = Math.max(0, limit.commitMiB());
+        return Receipt.ACCEPTED;
+    }
+
+    private Receipt inquire(InventoryCalls.Inquiry inquiry) {
+        Receipt receipt = replica.call(core -> core.inquiries().ask(inquiry, System.nanoTime()));
+        watch.scanSoon();
+        return receipt;
+    }
+
+    private Receipt defined(VmLookup.Defined choice) {
+        replica.run(core -> core.defined(choice, System.nanoTime()));
+        watch.scanSoon();
         return Receipt.ACCEPTED;
     }
 

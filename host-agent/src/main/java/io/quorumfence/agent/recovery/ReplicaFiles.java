@@ -8,6 +8,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
+import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.wire.api.InvalidMessage;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,9 +95,11 @@ final class ReplicaFiles {
         RecoveryCalls.Feed feed = replica.since(saved);
         Catalog.Changes changes = feed.changes();
         Catalog.Sync sync = Optional.ofNullable(changes.sync()).orElseThrow();
-        for (VmId vm : Stream.concat(
+        for (VmId vm : Stream.of(
                         changes.vms().stream().map(VmEntry::vm),
-                        sync.announced().stream().map(Catalog.Change::vm))
+                        sync.announced().stream().map(Catalog.Change::vm),
+                        changes.storedVms().stream().map(StoredVm::vm))
+                .flatMap(Function.identity())
                 .distinct()
                 .toList()) {
             write("vm-" + vm + ".json", replica.call(core -> entry(core, vm)));
@@ -139,12 +143,14 @@ final class ReplicaFiles {
     }
 
     private static Bundle entry(RecoveryCore core, VmId vm) {
-        return new Bundle(
-                core.catalog().find(vm).stream().toList(),
-                List.of(),
-                List.of(),
-                new Catalog.Sync(
-                        core.catalog().entries().latestChange(vm).stream().toList(), List.of(), List.of()));
+        return core.catalog()
+                .bundle(
+                        List.of(vm),
+                        new Catalog.Sync(
+                                core.catalog().entries().latestChange(vm).stream()
+                                        .toList(),
+                                List.of(),
+                                List.of()));
     }
 
     static <T extends Record> Optional<T> load(Path file, Class<T> type) {

@@ -37,9 +37,13 @@ public final class StoredCatalog {
         if (Files.isDirectory(directory)) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "vm-*.json")) {
                 for (Path file : files) {
-                    for (Bundle.Vm vm : ReplicaFiles.load(file, Bundle.class)
-                            .map(Bundle::vms)
-                            .orElse(List.of())) {
+                    Bundle bundle = ReplicaFiles.load(file, Bundle.class).orElse(Bundle.of(List.of()));
+                    bundle.storedOrNone().stream()
+                            .filter(one -> one.definition() != null
+                                    && !one.definition().opensWith(keys))
+                            .limit(1)
+                            .forEach(one -> names.add(one.copy().profile().name()));
+                    for (Bundle.Vm vm : bundle.vms()) {
                         Definition definition = vm.definition();
                         if (definition != null && !definition.opensWith(keys)) {
                             names.add(vm.entry().profile().name());

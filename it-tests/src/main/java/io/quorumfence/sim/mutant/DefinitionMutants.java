@@ -33,7 +33,7 @@ final class DefinitionMutants {
                         .shownBy("recovery-behind-destination"),
                 agent("crash-holds-the-vm", "VmTracker", "if (isRestartAsKnown) {", "if (false) {")
                         .shownBy("recovery-after-unheard-crash"),
-                agent("start-ignores-news", "VmStarter", "if (!isCurrent(job)) {", "if (false) {")
+                agent("start-ignores-news", "VmStarter", "if (!isCurrent(order)) {", "if (false) {")
                         .shownBy("recovery-undefine-during-start"),
                 agent("start-ignores-marks", "VmStarter", ".map(Machine.Hold::why)", ".map(hold -> (String) null)")
                         .shownBy("recovery-mark-during-start"));
@@ -79,7 +79,7 @@ final class DefinitionMutants {
                         .shownBy("recovery-after-undefine-at-boot"),
                 agent("edit-at-home-ignored", "OwnerActs", "isNewer || settlesHold", "settlesHold")
                         .shownBy("recovery-after-edit"),
-                agent("edit-elsewhere-ignored", "OwnerActs", "(isHome || isEdited)", "isHome")
+                agent("edit-elsewhere-ignored", "OwnerActs", "!isHome ? isEdited", "!isHome ? isHome && isEdited")
                         .shownBy("recovery-after-edit-elsewhere"),
                 agent("autostart-not-restored", "VmTracker", "out.add(new HostAction.Restore(vm, sent.get()));", "")
                         .shownBy("recovery-refuses-autostart"),

@@ -1,6 +1,5 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import java.util.List;
@@ -47,9 +46,7 @@ final class SimFeed {
         }
         peer.call(
                 reader.host.index,
-                there -> Bundle.of(lacking.stream()
-                        .flatMap(vm -> there.core.catalog().find(vm).stream())
-                        .toList()),
+                there -> there.core.catalog().bundle(lacking, null),
                 bundle -> reader.run(() -> {
                     reader.core.catalog().merge(bundle);
                     finish(feed);

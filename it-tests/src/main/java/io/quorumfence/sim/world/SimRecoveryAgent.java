@@ -5,6 +5,7 @@ import io.quorumfence.agent.recovery.core.HostCatalog;
 import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.StoredVm;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +78,9 @@ final class SimRecoveryAgent {
                     all.policies(),
                     all.drains(),
                     all.sync(),
-                    all.origins());
+                    all.origins(),
+                    catalog.bundle(all.storedVms().stream().map(StoredVm::vm).toList(), null)
+                            .stored());
             recovery.followSoon();
         }
     }

@@ -6,6 +6,7 @@ import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -15,6 +16,7 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Drives the production recovery core of one agent process, as RecoveryAgent and HostActions do. */
@@ -151,6 +153,8 @@ final class SimRecoveryProcess {
             after(ACTION_NS, () -> adopt(adopt.vm(), adopt.source()));
         } else if (action instanceof HostAction.UpdateDisks update) {
             after(ACTION_NS, () -> updateDisks(update));
+        } else if (action instanceof HostAction.Receive receive) {
+            after(ACTION_NS, () -> receive(receive.launch()));
         } else if (action instanceof HostAction.AbortArrival abort) {
             after(ACTION_NS, () -> {
                 if (host.vms.isArriving(abort.vm()) && host.vms.domainId(abort.vm()) == abort.id()) {
@@ -158,6 +162,26 @@ final class SimRecoveryProcess {
                 }
             });
         }
+    }
+
+    private void receive(Hypervisor.Launch launch) {
+        SimDomains domains = recovery.domains(host);
+        VmId vm = launch.vm();
+        boolean isAsExpected = !host.vms.isActive(vm)
+                && domains.stored(vm).map(VmSpec::text).orElse("").equals(launch.stored());
+        if (isAsExpected) {
+            domains.stored.put(vm, recovery.images.read(launch.definition().persistent()));
+            if (launch.definition().extrasOrNone().autostart()) {
+                domains.autostart.add(vm);
+            }
+        }
+        after(
+                ACTION_NS,
+                () -> core.inquiries()
+                        .received(
+                                vm,
+                                isAsExpected ? Optional.empty() : Optional.of("it was just started or edited"),
+                                host.nowNs()));
     }
 
     private void adopt(VmId vm, Definition source) {

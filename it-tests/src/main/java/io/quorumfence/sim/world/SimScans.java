@@ -56,10 +56,9 @@ final class SimScans {
                     vm,
                     new Hypervisor.Stored(
                             spec.name(), spec.text(), List.of(spec.disk().need()), false, domains.hasAutostart(vm)));
-            if (!active.containsKey(vm) && core.isDown(vm, cell)) {
-                described.put(vm, describe(spec, List.of()));
-            }
         });
+        core.toDescribe(stored, active.keySet(), cell, host.nowNs())
+                .forEach(vm -> described.put(vm, describe(domains.stored(vm).orElseThrow(), List.of())));
         core.expected().keySet().stream()
                 .filter(vm -> !active.containsKey(vm))
                 .forEach(vm -> ended.put(vm, ending(vm, host.vms.endOf(vm))));

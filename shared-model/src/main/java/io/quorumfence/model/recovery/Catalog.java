@@ -2,6 +2,7 @@ package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,9 @@ public final class Catalog {
     private final Table<HostId, Spread> spread =
             new Table<>(Spread::host, (Spread one, Spread other) -> one.merged(other));
     private final PoliciesInForce inForce = new PoliciesInForce(policies::find);
+    private final Table<VmId, StoredVm> stored =
+            new Table<>(StoredVm::vm, (StoredVm one, StoredVm other) -> one.merged(other));
+    private List<InventoryCalls.Answer> answers = List.of();
     private List<VmEntry> starts = List.of();
     private long sequence;
     private List<VmEntry> wanted = List.of();
@@ -171,6 +176,7 @@ public final class Catalog {
      * @param sync null from an older agent
      * @param starts all {@link Catalog#announce announced} starts of the sender's own host; null from an older agent
      * @param origins null from an older agent
+     * @param inventory null from an older agent
      */
     public record Changes(
             List<VmEntry> vms,
@@ -178,7 +184,22 @@ public final class Catalog {
             List<Drain> drains,
             @Nullable Sync sync,
             @Nullable List<VmEntry> starts,
-            @Nullable List<VmOrigin> origins) {
+            @Nullable List<VmOrigin> origins,
+            InventoryCalls.@Nullable Changes inventory) {
+        public Changes(
+                List<VmEntry> vms,
+                List<Policy> policies,
+                List<Drain> drains,
+                @Nullable Sync sync,
+                @Nullable List<VmEntry> starts,
+                @Nullable List<VmOrigin> origins) {
+            this(vms, policies, drains, sync, starts, origins, null);
+        }
+
+        public List<StoredVm> storedVms() {
+            return inventory == null ? List.of() : inventory.vms();
+        }
+
         public Changes(
                 List<VmEntry> vms,
                 List<Policy> policies,
@@ -215,7 +236,8 @@ public final class Catalog {
                 drains.since(seen),
                 new Sync(announced.since(seen), reached.since(seen), omitted.since(seen), spread.since(seen)),
                 starts,
-                origins.since(seen));
+                origins.since(seen),
+                new InventoryCalls.Changes(stored.since(seen), answers));
     }
 
     /** Tells this replica's readers of its host's starts; refused ones are STOPPED. They are not merged or stored. */
@@ -226,7 +248,16 @@ public final class Catalog {
         }
     }
 
+    /** Tells this replica's readers how the inquiries on its host stand. */
+    public void answer(List<InventoryCalls.Answer> now) {
+        if (!answers.equals(now)) {
+            answers = List.copyOf(now);
+            sequence++;
+        }
+    }
+
     public void merge(Changes changes) {
+        changes.storedVms().forEach(stored::merge);
         changes.vms().forEach(this::merge);
         changes.policies().forEach(policies::merge);
         changes.drains().forEach(drains::merge);
@@ -319,6 +350,13 @@ public final class Catalog {
                 .or(() -> Optional.ofNullable(entry.machine()).map(Machine::hold));
     }
 
+    /** The same for a stopped VM. A definition that was written after the missing changes is in no doubt. */
+    public Optional<Machine.Hold> hold(VmId vm, StoredVm.Copy copy) {
+        return copy.version() > newestStamp(vm)
+                ? Optional.ofNullable(copy.machine().hold())
+                : hold(StoredVm.entry(vm, copy, VmEntry.State.STOPPED));
+    }
+
     /** A stamp that no known change of the VM exceeds, nor any that it may have missed. */
     public long newestStamp(VmId vm) {
         return Stream.of(
@@ -346,6 +384,10 @@ public final class Catalog {
         return dependencies;
     }
 
+    public void merge(StoredVm vm) {
+        stored.merge(vm);
+    }
+
     public void merge(VmEntry entry) {
         if (diskUsers != null && lacks(entry)) {
             diskUsers.put(entry);
@@ -356,6 +398,74 @@ public final class Catalog {
     /** Whether merging the entry would change this replica. */
     public boolean lacks(VmEntry entry) {
         return vms.lacks(entry);
+    }
+
+    public boolean lacks(StoredVm vm) {
+        return stored.lacks(vm);
+    }
+
+    /** Without copies if no host has published one. */
+    public StoredVm stored(VmId vm) {
+        return stored.find(vm).orElseGet(() -> new StoredVm(vm, List.of()));
+    }
+
+    /** The VMs of which the host has published a copy that has not ended. */
+    public List<VmId> storedOn(HostId host) {
+        List<VmId> found = new ArrayList<>();
+        for (StoredVm vm : stored.since(0)) {
+            for (StoredVm.Copy copy : vm.copies()) {
+                if (copy.presence() != StoredVm.Presence.ENDED && copy.host().equals(host)) {
+                    found.add(vm.vm());
+                }
+            }
+        }
+        return found;
+    }
+
+    /** The VMs that are defined and {@link #isStopped stopped}. It takes time, so no failover may ask. */
+    public List<VmId> stopped() {
+        return stored.since(0).stream()
+                .map(StoredVm::vm)
+                .filter(vm -> !latestCopies(vm).isEmpty())
+                .toList();
+    }
+
+    /** Those of {@link #stopped} that have this name on some host. */
+    public List<VmId> stoppedNamed(String name) {
+        Predicate<StoredVm.Copy> hasName = copy -> copy.profile().name().equals(name);
+        return stored.since(0).stream()
+                .filter(vm -> vm.copies().stream().anyMatch(hasName))
+                .map(StoredVm::vm)
+                .filter(vm -> latestCopies(vm).stream().anyMatch(hasName))
+                .toList();
+    }
+
+    /** Whether the VM has never run, or its owner has stopped it. */
+    public boolean isStopped(VmId vm) {
+        return vm(vm).filter(entry -> entry.state() != VmEntry.State.STOPPED).isEmpty();
+    }
+
+    /** 0 if it has never run. */
+    public long lastRun(VmId vm) {
+        return vm(vm).map(VmEntry::run).orElse(0L);
+    }
+
+    /** See {@link StoredVm#usable}. Empty unless the VM is stopped. */
+    public List<StoredVm.Copy> usableCopies(VmId vm) {
+        return isStopped(vm) ? stored(vm).usable(lastRun(vm)) : List.of();
+    }
+
+    /** See {@link StoredVm#latest}. Empty unless the VM is stopped. */
+    public List<StoredVm.Copy> latestCopies(VmId vm) {
+        return isStopped(vm) ? stored(vm).latest(lastRun(vm)) : List.of();
+    }
+
+    /** The VM's entry; for a stopped VM, as it is defined now. */
+    public Optional<VmEntry> described(VmId vm) {
+        return latestCopies(vm).stream()
+                .findFirst()
+                .map(copy -> StoredVm.entry(vm, copy, VmEntry.State.STOPPED))
+                .or(() -> vm(vm));
     }
 
     public Optional<VmEntry> vm(VmId vm) {

@@ -255,9 +255,14 @@ public final class RecoveryCalls {
      * Redeem the permit and start the VM, if its latest run is still this one. May be repeated.
      *
      * @param edit the agent's entry must be at least this new; null for an older agent
+     * @param source null unless an operator starts a stopped VM
      */
     public record Start(
-            VmId vm, long run, long permit, @Nullable Long edit) {
+            VmId vm, long run, long permit, @Nullable Long edit, InventoryCalls.@Nullable Source source) {
+        public Start(VmId vm, long run, long permit, @Nullable Long edit) {
+            this(vm, run, permit, edit, null);
+        }
+
         public Start(VmId vm, long run, long permit) {
             this(vm, run, permit, null);
         }

@@ -116,6 +116,10 @@ public record VmEntry(
         return new VmEntry(vm, newRun, newEdit, at, state, profile, crashes, failures, machine);
     }
 
+    public VmEntry withFailures(List<VmFailure> others) {
+        return new VmEntry(vm, run, edit, at, state, profile, crashes, others, machine);
+    }
+
     /** When it last changed. */
     public long stamp() {
         return Math.max(run, edit);

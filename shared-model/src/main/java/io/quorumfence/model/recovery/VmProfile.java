@@ -47,6 +47,11 @@ public record VmProfile(
         return new VmProfile(name, memoryMiB, needs, policy, bestEffort, pinned, true, warnings);
     }
 
+    /** Without the autostart or saved memory that tied it to its host. */
+    public VmProfile untied() {
+        return new VmProfile(name, memoryMiB, needs, policy, bestEffort, "", false, warnings);
+    }
+
     public VmProfile warnedOf(List<String> more) {
         List<String> all = Stream.concat(warnings.stream(), more.stream()).toList();
         return more.isEmpty()

@@ -3,9 +3,11 @@ package io.quorumfence.agent.recovery.core;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmOrigin;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +15,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sync null from an older agent
  * @param origins null if there are none
+ * @param stored null if there are none, and from an older agent
  */
 public record Bundle(
         List<Vm> vms,
         List<Catalog.Policy> policies,
         List<Catalog.Drain> drains,
         Catalog.@Nullable Sync sync,
-        @Nullable List<VmOrigin> origins) {
+        @Nullable List<VmOrigin> origins,
+        @Nullable List<Stored> stored) {
+    public Bundle(
+            List<Vm> vms,
+            List<Catalog.Policy> policies,
+            List<Catalog.Drain> drains,
+            Catalog.@Nullable Sync sync,
+            @Nullable List<VmOrigin> origins) {
+        this(vms, policies, drains, sync, origins, null);
+    }
+
     public Bundle(
             List<Vm> vms, List<Catalog.Policy> policies, List<Catalog.Drain> drains, Catalog.@Nullable Sync sync) {
         this(vms, policies, drains, sync, null);
@@ -31,6 +44,14 @@ public record Bundle(
      * @param definition null once the owner has stopped the VM
      */
     public record Vm(VmEntry entry, @Nullable Definition definition) {}
+
+    /** One host's copy of a stopped VM. Its definition is null once the copy cannot be started any more. */
+    public record Stored(
+            VmId vm, StoredVm.Copy copy, @Nullable Definition definition) {}
+
+    public List<Stored> storedOrNone() {
+        return Objects.requireNonNullElse(stored, List.of());
+    }
 
     /** Asks a peer for these VMs. */
     public record Request(List<VmId> vms) {}

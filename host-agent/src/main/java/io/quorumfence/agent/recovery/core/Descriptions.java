@@ -7,6 +7,7 @@ import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.model.recovery.VolumeFact;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,13 @@ final class Descriptions {
                                         - Math.max(
                                                 LEFTOVERS_MAX, found.leftovers().size())))
                         .toList());
+    }
+
+    /** Only a host that runs the VM knows the size and the current replicas of its disks. */
+    static Scan.Described whileInactive(Scan.Described found) {
+        Map<String, Part.Sight> sights = new HashMap<>(found.sights());
+        sights.replaceAll((need, sight) -> sight.with(Map.of()));
+        return new Scan.Described(found.description(), sights, found.leftovers());
     }
 
     /** An older agent or coordinator judges by the profile alone, so it names whatever they would get wrong. */

@@ -76,9 +76,14 @@ public final class DiskGuard {
     public Optional<Request> ordered(VmId vm) {
         return catalog.entries()
                 .vm(vm)
-                .filter(entry -> jobs.starting.contains(vm))
+                .filter(entry -> isRestarting(vm))
                 .map(entry ->
                         new Request(vm, entry.profile().name(), partsOf(vm).toList(), false));
+    }
+
+    /** No entry keeps others off the disks of a stopped VM, so its start is checked like one by hand. */
+    private boolean isRestarting(VmId vm) {
+        return jobs.starting.contains(vm) && !catalog.entries().isStopped(vm);
     }
 
     /** The VMs of this host that had one of the images at the last scan. */
@@ -98,7 +103,7 @@ public final class DiskGuard {
      */
     public Optional<String> admit(Request request, Map<VmId, List<Part>> present, Scan.Cell cell, long nowNs) {
         VmEntry added = entry(request, request.incoming ? addedByMigration(request) : request.images);
-        if (jobs.starting.contains(request.vm)) {
+        if (isRestarting(request.vm)) {
             // Recovery has compared it with the catalog, where its entry keeps others off its disks.
             return clashWithStart(added, cell);
         }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
 import java.util.List;
 
@@ -20,6 +21,9 @@ public sealed interface HostAction {
 
     /** Apply the extras to an active VM, then call {@link RecoveryCore#restored}. */
     record Restore(VmId vm, Definition.Extras extras) implements HostAction {}
+
+    /** Define a stopped VM with all its extras, without starting it. Then call {@link Inquiries#received}. */
+    record Receive(Hypervisor.Launch launch) implements HostAction {}
 
     /** End a half-received migration whose source is gone. */
     record AbortArrival(VmId vm, long id) implements HostAction {}

@@ -11,6 +11,7 @@ import io.quorumfence.model.recovery.Catalog.Progress;
 import io.quorumfence.model.recovery.Catalog.Sync;
 import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmOrigin;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One host's copy of the catalog, with the definitions. It stamps the host's own changes. */
@@ -41,11 +43,28 @@ public final class HostCatalog {
     private final Map<VmId, Bundle.Vm> stopped = new HashMap<>();
 
     private final Map<VmId, Long> stoppedSinceNs = new HashMap<>();
+    private final StoredCopies copies;
     private long recordVersion;
 
     HostCatalog(HostId self, List<HostId> peers) {
         this.self = self;
         this.peers = List.copyOf(peers);
+        copies = new StoredCopies(self, catalog, this::leastStamp);
+    }
+
+    StoredCopies copies() {
+        return copies;
+    }
+
+    /** All about these VMs. A run ends the VM's copies, so a reader must get both at once. */
+    public Bundle bundle(List<VmId> vms, @Nullable Sync sync) {
+        return new Bundle(
+                vms.stream().flatMap(vm -> find(vm).stream()).toList(),
+                List.of(),
+                List.of(),
+                sync,
+                null,
+                vms.stream().flatMap(copies::export).toList());
     }
 
     /** For reading only. */
@@ -80,6 +99,7 @@ public final class HostCatalog {
 
     public void merge(Bundle bundle) {
         bundle.vms().forEach(vm -> merge(vm.entry(), vm.definition()));
+        bundle.storedOrNone().forEach(copies::merge);
         catalog.merge(new Catalog.Changes(
                 List.of(), bundle.policies(), bundle.drains(), bundle.sync(), null, bundle.origins()));
     }
@@ -94,7 +114,11 @@ public final class HostCatalog {
                 new Catalog.Changes(List.of(), changes.policies(), changes.drains(), null, null, changes.origins()));
         Optional.ofNullable(changes.sync())
                 .ifPresent(sync -> catalog.merge(new Sync(sync.announced(), List.of(), sync.omitted(), sync.spread())));
-        return changes.vms().stream().filter(catalog::lacks).map(VmEntry::vm).toList();
+        return Stream.concat(
+                        changes.vms().stream().filter(catalog::lacks).map(VmEntry::vm),
+                        changes.storedVms().stream().filter(catalog::lacks).map(StoredVm::vm))
+                .distinct()
+                .toList();
     }
 
     /** This host has all entries of that feed, and so everything that the peer had. */
@@ -231,7 +255,11 @@ public final class HostCatalog {
     /** It also follows all that this host has heard of, which orders the runs of two VMs within one version. */
     private long stamp(VmId vm) {
         long heard = peers.stream().mapToLong(catalog::reached).reduce(catalog.reached(self), Math::max);
-        return Math.max(Math.max(heard, catalog.newestStamp(vm)), recordVersion << VERSION_SHIFT) + STEP;
+        return Math.max(Math.max(heard, catalog.newestStamp(vm)), leastStamp()) + STEP;
+    }
+
+    private long leastStamp() {
+        return recordVersion << VERSION_SHIFT;
     }
 
     private void publish(VmEntry entry, @Nullable Definition definition) {
@@ -257,6 +285,7 @@ public final class HostCatalog {
                         entry.state() == VmEntry.State.STOPPED && last.entry().run() == entry.run())
                 .ifPresent(last -> stopped.put(entry.vm(), last));
         catalog.merge(entry);
+        copies.dropObsolete(entry.vm());
         // The source of a migration may report its end before the destination has applied the extras.
         definitions.compute(
                 entry.vm(),

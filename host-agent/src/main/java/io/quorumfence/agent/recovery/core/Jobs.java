@@ -12,6 +12,7 @@ import java.util.TreeMap;
 final class Jobs {
     final Set<VmId> starting = new HashSet<>();
     final Set<VmId> resetting = new HashSet<>();
+    final Set<VmId> receiving = new HashSet<>();
     final Map<VmId, Migrate> migrating = new TreeMap<>();
     final Map<VmId, GuestStops.Pending> stopping = new TreeMap<>();
 
@@ -22,6 +23,7 @@ final class Jobs {
 
     void ended(VmId vm, long nowNs) {
         starting.remove(vm);
+        receiving.remove(vm);
         migrating.remove(vm);
         endedNs.put(vm, nowNs);
     }
@@ -32,7 +34,9 @@ final class Jobs {
 
     /** Whether the scan may show the VM as it was before or during a job. */
     boolean hasOvertaken(VmId vm, Scan scan) {
-        return starting.contains(vm) || endedNs.getOrDefault(vm, Long.MIN_VALUE) >= scan.begunNs();
+        return starting.contains(vm)
+                || receiving.contains(vm)
+                || endedNs.getOrDefault(vm, Long.MIN_VALUE) >= scan.begunNs();
     }
 
     void scanned(Scan scan) {

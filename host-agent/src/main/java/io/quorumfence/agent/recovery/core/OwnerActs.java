@@ -8,11 +8,11 @@ import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.PlannedStop;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.State;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.model.recovery.VolumeFact;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,9 +60,9 @@ final class OwnerActs {
         Machine before = entry.machine();
         boolean isHome = entry.home().equals(self);
         // At home it may also be newer because the host died before it could publish a change.
-        boolean isNewer = before == null
-                ? isEdited
-                : (isHome || isEdited) && !before.stored().equals(stored.digest());
+        // Elsewhere even an equal definition counts: it says that the VM may start there.
+        boolean isNewer =
+                before == null || !isHome ? isEdited : !before.stored().equals(stored.digest());
         // libvirt updates the stored definition when a block job switches the disk.
         boolean settlesHold =
                 isHome && before != null && before.hold() != null && !before.isHeldFor(Machine.Hold.OVERLAY);
@@ -97,10 +97,7 @@ final class OwnerActs {
                 .forEach(file -> firmware.put(file.path(), file));
         Definition.Extras extras =
                 entry.at().host().equals(self) ? here.withFirmware(List.copyOf(firmware.values())) : old.extrasOrNone();
-        // Only a host that runs the VM knows the size and the current replicas of its disks.
-        Map<String, Part.Sight> sights = new HashMap<>(found.sights());
-        sights.replaceAll((need, sight) -> sight.with(Map.of()));
-        Scan.Described edited = new Scan.Described(found.description(), sights, found.leftovers());
+        Scan.Described edited = Descriptions.whileInactive(found);
         Machine machine = sharingAsBefore(Descriptions.machine(self, edited, extras, entry.machine()), entry);
         VmProfile described = Descriptions.profile(found.description().profile(), machine);
         VmProfile profile =
@@ -182,11 +179,7 @@ final class OwnerActs {
             Machine released = machine == null ? null : forced(entry, machine);
             catalog.publishRun(entry.described(entry.profile(), released), known.definition());
         });
-        // Without its parts, or the new number would say that it was the last to use its disks.
-        of(edit.forget())
-                .map(Bundle.Vm::entry)
-                .ifPresent(
-                        entry -> catalog.publishRun(entry.ended(State.STOPPED).described(entry.profile(), null), null));
+        of(edit.forget()).ifPresent(this::forget);
         catalog.merge(new Bundle(List.of(), edit.policies(), edit.drains(), null, edit.origins()));
     }
 
@@ -201,6 +194,36 @@ final class OwnerActs {
                     PlannedStop next = PlannedStop.owesStart(entry) ? PlannedStop.RESTART : PlannedStop.RETRIED;
                     catalog.count(entry, current -> current.redefined(next.addedTo(current.profile())));
                 });
+    }
+
+    /** A persistent VM becomes a stopped one. Its host may be dead, so this host writes that host's copy. */
+    private void forget(Bundle.Vm known) {
+        VmEntry entry = known.entry();
+        VmId vm = entry.vm();
+        Optional<StoredVm.Copy> stopped =
+                catalog.entries().latestCopies(vm).stream().findFirst();
+        VmEntry last = catalog.entries().described(vm).orElse(entry);
+        Definition definition =
+                stopped.flatMap(copy -> catalog.copies().definition(vm, copy)).orElse(known.definition());
+        Optional<Machine.Hold> hold = catalog.entries().hold(last);
+        // Without its parts, or the new number would say that it was the last to use its disks.
+        catalog.publishRun(entry.ended(State.STOPPED).described(entry.profile(), null), null);
+        Machine machine = last.machine();
+        if (machine != null
+                && definition != null
+                && !machine.stored().isEmpty()
+                && !machine.isHeldFor(Machine.Hold.UNDEFINED)) {
+            StoredCopies.Content content = new StoredCopies.Content(
+                    stopped.map(StoredVm.Copy::presence)
+                            .orElse(
+                                    entry.at().host().equals(machine.home())
+                                            ? StoredVm.Presence.COMPLETE
+                                            : StoredVm.Presence.DEFINITION),
+                    PlannedStop.removedFrom(last.profile()),
+                    hold.map(machine::held).orElse(machine),
+                    new Definition(definition.live(), definition.persistent(), false, definition.extras()));
+            catalog.copies().replace(vm, catalog.entries().lastRun(vm), content, List.of());
+        }
     }
 
     /** One order accepts one risk: a hold, or else an old replica. */

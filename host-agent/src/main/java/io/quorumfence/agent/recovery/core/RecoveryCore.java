@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ActiveAlert;
@@ -9,11 +10,14 @@ import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.StopCalls;
+import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VolumeFact;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,6 +37,9 @@ public final class RecoveryCore {
     private final VmTracker tracker;
     private final OwnerActs acts;
     private final StoredDefinitions stored;
+    private final StoppedVms stopped;
+    private final Inquiries inquiries;
+    private final ExaminedVms examined = new ExaminedVms();
     private final VmStarter starter;
     private final VmMover mover;
     private final HostShutdown shutdown;
@@ -55,7 +62,9 @@ public final class RecoveryCore {
         acts = new OwnerActs(self, bootId, catalog);
         stored = new StoredDefinitions(self, bootId, catalog, acts);
         disks = new DiskGuard(self, bootId, catalog, tracker, jobs);
-        starter = new VmStarter(self, catalog, tracker, stored, acts, disks, jobs);
+        stopped = new StoppedVms(self, bootId, catalog, stored);
+        inquiries = new Inquiries(self, catalog, stored, jobs);
+        starter = new VmStarter(self, catalog, tracker, stored, acts, disks, inquiries, jobs);
         stops = new GuestStops(catalog, tracker, jobs);
         cellShutdown = new CellShutdown(new StopCalls.Boot(self, bootId), catalog, tracker, jobs, stops);
         shutdown = new HostShutdown(catalog, tracker, jobs, cellShutdown);
@@ -69,6 +78,10 @@ public final class RecoveryCore {
 
     public VmStarter starter() {
         return starter;
+    }
+
+    public Inquiries inquiries() {
+        return inquiries;
     }
 
     public VmMover mover() {
@@ -179,6 +192,49 @@ public final class RecoveryCore {
                 .isPresent();
     }
 
+    /** The inactive VMs that a scan has to describe: those that are down, and some that are stopped. */
+    public Set<VmId> toDescribe(Map<VmId, Hypervisor.Stored> defined, Set<VmId> active, Scan.Cell cell, long nowNs) {
+        Map<VmId, Hypervisor.Stored> off = new HashMap<>(defined);
+        off.keySet().removeAll(active);
+        List<VmId> urgent = Stream.of(
+                        off.keySet().stream().filter(vm -> isDown(vm, cell)), inquiries.vms(), stored.chosen().stream())
+                .flatMap(Function.identity())
+                .filter(off::containsKey)
+                .toList();
+        Catalog entries = catalog.entries();
+        off.keySet()
+                .removeIf(vm -> !entries.isStopped(vm)
+                        && entries.vm(vm).filter(tracker::runsHere).isEmpty());
+        Set<VmId> all = examined.next(
+                off,
+                vm -> catalog.copies()
+                        .own(vm)
+                        .filter(copy -> copy.digest()
+                                .equals(Objects.requireNonNull(off.get(vm)).digest()))
+                        .isPresent(),
+                nowNs);
+        all.addAll(urgent);
+        return all;
+    }
+
+    /** The VMs whose parts this host reports on: those that should run, and those that an operator asks for. */
+    public List<VmEntry> surveyed() {
+        List<VmEntry> asked = inquiries
+                .vms()
+                .flatMap(vm -> catalog.entries().usableCopies(vm).stream()
+                        .map(copy -> StoredVm.entry(vm, copy, VmEntry.State.STOPPED)))
+                .toList();
+        List<VmEntry> wanted = catalog.entries().wanted();
+        return asked.isEmpty()
+                ? wanted
+                : Stream.concat(wanted.stream(), asked.stream()).toList();
+    }
+
+    /** An operator has given this host's libvirt the definition that the VM starts with next. */
+    public void defined(VmLookup.Defined choice, long nowNs) {
+        stored.choose(choice.vm(), choice.digest(), nowNs);
+    }
+
     public List<HostAction> scanned(Scan scan, long nowNs) {
         if (!isAnswering(nowNs)) {
             answeringSinceNs = nowNs;
@@ -190,7 +246,12 @@ public final class RecoveryCore {
         List<HostAction> out = new ArrayList<>();
         catalog.forgetStopped(nowNs);
         stored.noteArrivals(scan, jobs);
-        stored.scan(scan, jobs, tracker.scan(scan, jobs, out, nowNs), out);
+        Map<VmId, VmEntry.State> ends = tracker.scan(scan, jobs, out, nowNs);
+        stopped.noteRemovals(scan, jobs);
+        stored.scan(scan, jobs, ends, out);
+        stopped.scan(scan, jobs);
+        examined.scanned(scan);
+        inquiries.scanned(scan, out, nowNs);
         starter.endUnused(scan, nowNs - answeringSinceNs, out);
         disks.scanned(scan);
         jobs.scanned(scan);
@@ -199,7 +260,7 @@ public final class RecoveryCore {
                         && !jobs.isMigrating(vm.getKey())
                         && !jobs.hasOvertaken(vm.getKey(), scan)
                         && catalog.entries()
-                                .vm(vm.getKey())
+                                .described(vm.getKey())
                                 .filter(entry -> !entry.home().equals(self))
                                 .isEmpty())
                 .map(vm -> vm.getValue().name())
@@ -271,6 +332,9 @@ public final class RecoveryCore {
 
     /** The firmware state to put in place when somebody else starts a VM here that last ran on another host. */
     public List<Definition.SealedFile> firmwareFor(VmId vm, Scan.Cell cell) {
+        if (catalog.entries().isStopped(vm) && !jobs.starting.contains(vm)) {
+            return stopped.firmwareFor(vm);
+        }
         return catalog.find(vm)
                 .filter(known -> !jobs.starting.contains(vm)
                         && acts.isDown(known.entry(), cell)
@@ -307,7 +371,7 @@ public final class RecoveryCore {
     }
 
     public RecoveryCalls.Survey survey(Function<Part, Part.Sight> sights, long nowNs) {
-        return survey(findings(catalog.entries().wanted(), sights), nowNs);
+        return survey(findings(surveyed(), sights), nowNs);
     }
 
     public RecoveryCalls.Survey survey(List<RecoveryCalls.Finding> findings, long nowNs) {

@@ -21,7 +21,7 @@ import java.util.UUID;
  * One look at this host's hypervisor.
  *
  * @param begunNs before the hypervisor was asked for its list
- * @param described the active VMs that have settled, and the stored ones that {@link RecoveryCore#isDown}
+ * @param described the active VMs that have settled, and those of {@link RecoveryCore#toDescribe}
  * @param ended those of {@link RecoveryCore#expected} that are not active
  */
 public record Scan(

@@ -11,12 +11,20 @@ import io.quorumfence.model.recovery.VmEntry.State;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Tells of each definition that this host has stored whether it is current, an owner's newer edit or superseded. */
 final class StoredDefinitions {
+    private static final long CHOICE_NS = TimeUnit.SECONDS.toNanos(15);
+
+    /** An operator has stored this definition with {@code qf}. No scan would notice one that is unchanged. */
+    private record Choice(String digest, long atNs) {}
+
+    private final Map<VmId, Choice> choices = new TreeMap<>();
     private final HostId self;
     private final UUID bootId;
     private final HostCatalog catalog;
@@ -59,6 +67,36 @@ final class StoredDefinitions {
         return Optional.ofNullable(copies.get(vm));
     }
 
+    void choose(VmId vm, String digest, long nowNs) {
+        choices.put(vm, new Choice(digest, nowNs));
+    }
+
+    /** The VMs whose choice has not taken effect yet. Whoever puts one into effect removes it. */
+    Set<VmId> chosen() {
+        return choices.keySet();
+    }
+
+    boolean isChosen(VmId vm, Scan scan) {
+        Stored stored = scan.stored().get(vm);
+        return stored != null
+                && choices.containsKey(vm)
+                && choices.get(vm).digest.equals(stored.digest());
+    }
+
+    boolean isSuperseded(VmId vm) {
+        return find(vm).flatMap(this::superseded).isPresent();
+    }
+
+    boolean hasNewerEdit(VmEntry entry) {
+        return find(entry.vm()).filter(copy -> isNewerEdit(copy, entry)).isPresent();
+    }
+
+    /** Recovery has defined a stopped VM here. */
+    void received(VmId vm, Machine machine) {
+        copies.put(vm, new LocalCopy(vm, machine.stored(), machine.disks(), Standing.SPARE, 0, "", bootId));
+        revision++;
+    }
+
     boolean runsInThisBoot(LocalCopy copy) {
         return copy.standing() == Standing.RUNNING && copy.bootId().equals(bootId);
     }
@@ -87,6 +125,8 @@ final class StoredDefinitions {
     }
 
     void scan(Scan scan, Jobs jobs, Map<VmId, State> ends, List<HostAction> out) {
+        choices.values().removeIf(choice -> scan.begunNs() - choice.atNs > CHOICE_NS);
+        choices.keySet().removeIf(scan.active()::containsKey);
         List<LocalCopy> before = all();
         for (LocalCopy copy : before) {
             VmId vm = copy.vm();
@@ -139,12 +179,15 @@ final class StoredDefinitions {
     private void inactive(Scan scan, VmId vm, Stored stored, @Nullable State end, List<HostAction> out) {
         LocalCopy before = copies.get(vm);
         boolean isChanged = before == null ? hasPast : !before.digest().equals(stored.digest());
-        boolean isEdited = isChanged && !KeptDefinitions.isUpdate(before, stored);
+        boolean isEdited = (isChanged && !KeptDefinitions.isUpdate(before, stored)) || isChosen(vm, scan);
         boolean isLeftOver = before != null && isLeftOver(before);
         if (!isLeftOver && !acts.takeEdit(scan, vm, stored, isEdited, out)) {
             return; // The copy stays as it was, so no start passes over the edit, and the next scan tries again.
         }
         VmEntry entry = catalog.entries().vm(vm).orElse(null);
+        if (isChosen(vm, scan) && !catalog.entries().isStopped(vm)) {
+            choices.remove(vm);
+        }
         boolean isHome = entry != null && entry.home().equals(self);
         String basis =
                 isEdited && entry != null && !isHome ? basis(entry) : before == null || isChanged ? "" : before.basis();
@@ -169,8 +212,8 @@ final class StoredDefinitions {
         }
         copies.put(vm, copy);
         Optional<String> why = superseded(copy);
-        if (entry != null && why.isPresent() && !scan.cell().ignores(vm)) {
-            if (stored.saved() || !keep(copy, entry, scan.cell(), out)) {
+        if (why.isPresent() && !scan.cell().ignores(vm)) {
+            if (entry == null || stored.saved() || isDisplaced(copy) || !keep(copy, entry, scan.cell(), out)) {
                 out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), why.get()));
             }
         }
@@ -266,9 +309,19 @@ final class StoredDefinitions {
         }
     }
 
+    private boolean isDisplaced(LocalCopy copy) {
+        return !runsInThisBoot(copy) && catalog.copies().mustGo(copy.vm(), copy.digest());
+    }
+
     private Optional<String> superseded(LocalCopy copy) {
+        if (isDisplaced(copy)) {
+            return Optional.of("an operator has moved the VM to another host, or has discarded it");
+        }
         VmEntry entry = catalog.entries().vm(copy.vm()).orElse(null);
-        if (entry == null || entry.home().equals(self) || runsInThisBoot(copy)) {
+        if (entry == null
+                || entry.home().equals(self)
+                || runsInThisBoot(copy)
+                || catalog.copies().isLatestHere(copy.vm())) {
             return Optional.empty();
         }
         if (isLeftOver(copy)) {

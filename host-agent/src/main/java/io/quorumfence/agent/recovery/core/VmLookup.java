@@ -2,11 +2,14 @@ package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An agent's answer to {@code qf vm dumpxml}, {@code edit} and {@code define}. Only a member may ask.
@@ -16,11 +19,17 @@ import java.util.Optional;
 public record VmLookup(List<Match> matches, boolean hookEnforces) {
     public static final String PATH = "/v1/recovery/lookup";
 
+    /** Takes {@link Defined}. */
+    public static final String DEFINED = "/v1/recovery/defined";
+
+    /** Tells the agent that the command has stored the definition with this digest in the host's libvirt. */
+    public record Defined(VmId vm, String digest) {}
+
     /** Asks for a VM by its name or UUID. */
     public record Request(String vm) {}
 
     /**
-     * One VM that its owner has not stopped.
+     * One VM. A stopped one counts as down, and has a match for each of its differing definitions.
      *
      * @param hold why the definition may be out of date; else empty
      * @param tie why the VM restarts only on its own host; else empty
@@ -38,6 +47,40 @@ public record VmLookup(List<Match> matches, boolean hookEnforces) {
     }
 
     public static VmLookup of(Request request, RecoveryCore core, Scan.Cell cell) {
+        VmLookup wanted = ofWanted(request, core, cell);
+        if (!wanted.matches.isEmpty()) {
+            return wanted;
+        }
+        Catalog catalog = core.catalog().entries();
+        List<VmId> vms = catalog.stopped().stream()
+                .filter(vm -> vm.toString().equalsIgnoreCase(request.vm))
+                .findFirst()
+                .map(List::of)
+                .orElseGet(() -> catalog.stoppedNamed(request.vm));
+        return new VmLookup(
+                vms.stream().flatMap(vm -> ofStopped(vm, core.catalog())).toList(), cell.hookEnforces());
+    }
+
+    private static Stream<Match> ofStopped(VmId vm, HostCatalog known) {
+        Catalog catalog = known.entries();
+        List<StoredVm.Copy> latest = catalog.latestCopies(vm);
+        return latest.stream()
+                .limit(StoredVm.differ(latest) ? latest.size() : 1)
+                .flatMap(copy -> {
+                    VmEntry entry = StoredVm.entry(vm, copy, VmEntry.State.STOPPED);
+                    return known.copies().definition(vm, copy).stream()
+                            .map(definition -> new Match(
+                                    entry,
+                                    definition,
+                                    true,
+                                    catalog.hold(vm, copy)
+                                            .map(Machine.Hold::why)
+                                            .orElse(""),
+                                    entry.tie(catalog.policy(entry)).orElse("")));
+                });
+    }
+
+    private static VmLookup ofWanted(Request request, RecoveryCore core, Scan.Cell cell) {
         Catalog catalog = core.catalog().entries();
         boolean isUuid = catalog.wanted().stream()
                 .anyMatch(entry -> entry.vm().toString().equalsIgnoreCase(request.vm));

@@ -6,10 +6,12 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.message.Markers;
+import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.RecoveryCalls.Start;
+import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
 import io.quorumfence.model.recovery.VolumeFact;
@@ -24,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a VM's parts, redeems its permit and starts it once, and ends the permits of starts that came to nothing.
@@ -48,6 +51,9 @@ public final class VmStarter {
         final Set<String> ejected = new HashSet<>();
         int redemptions;
 
+        /** Null unless an operator starts a stopped VM. */
+        StoredVm.@Nullable Copy copy;
+
         Job(VmEntry entry, Definition definition) {
             this.entry = entry;
             this.definition = definition;
@@ -60,6 +66,7 @@ public final class VmStarter {
     private final StoredDefinitions stored;
     private final OwnerActs acts;
     private final DiskGuard disks;
+    private final Inquiries inquiries;
     private final Jobs jobs;
     private final Map<Long, Job> byPermit = new HashMap<>();
     private final TreeSet<Long> taken = new TreeSet<>();
@@ -73,8 +80,10 @@ public final class VmStarter {
             StoredDefinitions stored,
             OwnerActs acts,
             DiskGuard disks,
+            Inquiries inquiries,
             Jobs jobs) {
         this.disks = disks;
+        this.inquiries = inquiries;
         this.self = self;
         this.catalog = catalog;
         this.tracker = tracker;
@@ -94,20 +103,43 @@ public final class VmStarter {
         if (taken.contains(order.permit()) || isUsed) {
             return new Receipt(isUnderWay(order), "the permit has been used");
         }
-        Bundle.Vm known = catalog.find(order.vm())
-                .filter(vm -> vm.entry().run() == order.run()
-                        && vm.entry().edit() >= Objects.requireNonNullElse(order.edit(), 0L)
-                        && vm.entry().state() != VmEntry.State.STOPPED)
-                .orElse(null);
-        if (known == null || known.definition() == null) {
+        Job job = jobFor(order).orElse(null);
+        if (job == null) {
             return new Receipt(false, "this host has no definition for that run of the VM");
         }
-        if (jobs.starting.size() >= JOBS_MAX || !jobs.starting.add(order.vm())) {
+        if (jobs.starting.size() >= JOBS_MAX || jobs.receiving.contains(order.vm()) || !jobs.starting.add(order.vm())) {
             return new Receipt(false, "other starts are under way");
         }
         take(order.permit());
-        byPermit.put(order.permit(), new Job(known.entry(), known.definition()));
+        byPermit.put(order.permit(), job);
         return Receipt.ACCEPTED;
+    }
+
+    /** What the order would start, as the catalog is now. */
+    private Optional<Job> jobFor(Start order) {
+        VmId vm = order.vm();
+        InventoryCalls.Source source = order.source();
+        if (source != null) {
+            return inquiries
+                    .find(vm, source)
+                    .flatMap(copy -> catalog.copies().definition(vm, copy).map(definition -> {
+                        VmEntry entry = StoredVm.entry(vm, copy, VmEntry.State.LOST);
+                        Job job = new Job(
+                                source.force()
+                                        ? entry.described(
+                                                entry.profile(), copy.machine().released(true))
+                                        : entry,
+                                definition);
+                        job.copy = copy;
+                        return job;
+                    }));
+        }
+        return catalog.find(vm)
+                .filter(known -> known.entry().run() == order.run()
+                        && known.entry().edit() >= Objects.requireNonNullElse(order.edit(), 0L)
+                        && known.entry().state() != VmEntry.State.STOPPED)
+                .flatMap(known ->
+                        Optional.ofNullable(known.definition()).map(definition -> new Job(known.entry(), definition)));
     }
 
     private void take(long permit) {
@@ -167,7 +199,9 @@ public final class VmStarter {
         if (overlay.isPresent() && !machine.overlaysIgnored()) {
             String why = overlay.get() + " may be a newer overlay of one of its disks";
             Machine held = machine.held(new Machine.Hold(Machine.Hold.OVERLAY, why));
-            if (isCurrent(job)) {
+            if (order.source() != null) {
+                inquiries.refuse(order.source(), why);
+            } else if (isCurrent(order)) {
                 catalog.count(job.entry, current -> current.described(current.profile(), held));
             }
             return end(order, why, nowNs);
@@ -188,21 +222,24 @@ public final class VmStarter {
                             nowNs);
         }
         // News may have come meanwhile, and a coordinator may be of an older release.
-        if (!isCurrent(job)) {
+        inquiries.lapse(nowNs);
+        if (!isCurrent(order)) {
             return end(order, "it has changed since the order to start it", nowNs);
         }
-        Optional<String> objection = objection(job.entry, cell);
+        Optional<String> objection = objection(order, cell);
         if (objection.isPresent()) {
             return fail(order, Kind.REFUSED, objection.get(), nowNs);
         }
-        Hypervisor.Launch launch = new Hypervisor.Launch(
-                order.vm(),
-                job.definition,
-                stored.find(order.vm()).map(LocalCopy::digest).orElse(""),
-                stored.isKept(job.entry, job.definition),
-                job.entry.at().host().equals(self),
-                Set.copyOf(job.ejected),
-                job.entry.profile().resumes() && job.entry.at().host().equals(self));
+        Hypervisor.Launch launch = job.copy != null
+                ? inquiries.launch(order.vm(), job.copy, job.definition, Set.copyOf(job.ejected))
+                : new Hypervisor.Launch(
+                        order.vm(),
+                        job.definition,
+                        stored.find(order.vm()).map(LocalCopy::digest).orElse(""),
+                        stored.isKept(job.entry, job.definition),
+                        job.entry.at().host().equals(self),
+                        Set.copyOf(job.ejected),
+                        job.entry.profile().resumes() && job.entry.at().host().equals(self));
         stored.storing(job.entry, job.definition);
         return new StartStep.Start(launch);
     }
@@ -210,7 +247,19 @@ public final class VmStarter {
     /** Takes the hypervisor's id of the new run. */
     public StartStep started(Start order, long id, long nowNs) {
         Job job = job(order);
-        tracker.started(job.entry, job.definition, id, nowNs);
+        StoredVm.Copy copy = job.copy;
+        if (copy == null) {
+            tracker.started(job.entry, job.definition, id, nowNs);
+        } else {
+            catalog.copies().end(order.vm(), copy, catalog.copies().displacedBy(order.vm(), copy));
+            tracker.started(
+                    job.entry.redefined(Descriptions.profile(copy.profile(), copy.machine())),
+                    job.definition,
+                    id,
+                    nowNs);
+            // The VM returns to no earlier host.
+            catalog.merge(Bundle.of(catalog.entries().origin(job.entry).ended()));
+        }
         return end(order, "", nowNs);
     }
 
@@ -255,19 +304,26 @@ public final class VmStarter {
         out.add(new HostAction.EndPermit(permit));
     }
 
-    private boolean isCurrent(Job job) {
-        return catalog.find(job.entry.vm())
-                .filter(now -> now.entry().run() == job.entry.run()
-                        && now.entry().state() != VmEntry.State.STOPPED
-                        && job.definition.equals(now.definition())
-                        && Objects.equals(job.entry.machine(), now.entry().machine()))
+    private boolean isCurrent(Start order) {
+        Job job = job(order);
+        return jobFor(new Start(order.vm(), order.run(), order.permit(), null, order.source()))
+                .filter(now -> job.definition.equals(now.definition)
+                        && Objects.equals(job.entry.machine(), now.entry.machine()))
                 .isPresent();
     }
 
-    private Optional<String> objection(VmEntry entry, Scan.Cell cell) {
+    private Optional<Machine.Hold> hold(Start order) {
+        Job job = job(order);
+        InventoryCalls.Source source = order.source();
+        return job.copy == null || source == null
+                ? catalog.entries().hold(job.entry)
+                : catalog.entries().hold(order.vm(), job.copy).filter(any -> !source.force());
+    }
+
+    private Optional<String> objection(Start order, Scan.Cell cell) {
+        VmEntry entry = entryOf(order);
         VmId vm = entry.vm();
-        return catalog.entries()
-                .hold(entry)
+        return hold(order)
                 .map(Machine.Hold::why)
                 .or(() -> entry.home().equals(self)
                         ? Optional.empty()
@@ -283,7 +339,11 @@ public final class VmStarter {
     }
 
     private StartStep fail(Start order, Kind kind, String reason, long nowNs) {
-        catalog.count(job(order).entry, current -> current.failed(self, kind, reason));
+        if (order.source() != null) {
+            inquiries.failed(order.source(), entryOf(order), kind, reason);
+        } else {
+            catalog.count(job(order).entry, current -> current.failed(self, kind, reason));
+        }
         return end(order, reason, nowNs);
     }
 

@@ -45,7 +45,9 @@ record DomainStart(LibvirtClient connection, Backups backups, FirmwareHome firmw
                 connection.domainDefineXML(definition.persistent()).free();
             }
             firmware.put(installed, launch.vm(), definition.extrasOrNone().firmware(), launch.keepsFirmware());
-            DeadLockHolders holders = DeadLockHolders.evict(connection, definition.live(), launch.keepsFirmware());
+            DeadLockHolders holders = launch.followsFailure()
+                    ? DeadLockHolders.evict(connection, definition.live(), launch.keepsFirmware())
+                    : new DeadLockHolders(List.of(), 0);
             try {
                 return create(DomainXml.without(definition.live(), launch.ejected()), definition.paused());
             } finally {
@@ -53,6 +55,34 @@ record DomainStart(LibvirtClient connection, Backups backups, FirmwareHome firmw
             }
         } catch (LibvirtException | IOException e) {
             undo(launch.vm(), installed, defines, replaced);
+            throw e;
+        }
+    }
+
+    /** The autostart comes last, so that a host which fails meanwhile does not boot a VM without its firmware state. */
+    void receive(Launch launch) throws LibvirtException, IOException {
+        VmId vm = launch.vm();
+        Definition.Extras extras = launch.definition().extrasOrNone();
+        if (!isAsExpected(vm, launch.stored())) {
+            throw new Hypervisor.NotReady("the VM was just started or edited on this host");
+        }
+        boolean defines = !launch.keepsStored();
+        Optional<Definition> replaced =
+                defines ? remove(vm, launch.stored(), Optional.of(launch.definition())) : Optional.empty();
+        FirmwareInstall installed = new FirmwareInstall();
+        try {
+            if (defines) {
+                connection.domainDefineXML(launch.definition().persistent()).free();
+            }
+            firmware.put(installed, vm, extras.firmware(), launch.keepsFirmware());
+            List<String> refused = connection
+                    .with(vm, domain -> restore(domain, extras))
+                    .orElseThrow(() -> new IOException("the VM was just undefined"));
+            if (!refused.isEmpty()) {
+                throw new IOException(String.join("; ", refused));
+            }
+        } catch (LibvirtException | IOException e) {
+            undo(vm, installed, defines, replaced);
             throw e;
         }
     }

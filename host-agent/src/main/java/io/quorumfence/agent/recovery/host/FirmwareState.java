@@ -48,7 +48,15 @@ final class FirmwareState {
                         .orElse(Stream.of(nvram.getTextContent())
                                 .filter(path -> path.startsWith("/"))
                                 .map(FirmwareState::place)));
-        return Stream.concat(variables, tpmStates(domain).map(FirmwareState::place))
+        Stream<String> unnamed = Stream.of(variables(domain))
+                .filter(path -> !path.isEmpty()
+                        && Xml.text(domain.xml(), "os", "nvram").isBlank()
+                        && Xml.all(domain.xml(), "os", "nvram", "source")
+                                .findAny()
+                                .isEmpty()
+                        && domain.xml().getAttribute("id").isEmpty());
+        return Stream.concat(
+                        variables, Stream.concat(unnamed, tpmStates(domain)).map(FirmwareState::place))
                 .toList();
     }
 

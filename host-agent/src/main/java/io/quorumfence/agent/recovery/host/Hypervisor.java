@@ -73,6 +73,7 @@ public interface Hypervisor {
      * @param keepsFirmware the VM last ran here, so the host's own firmware state is the newest
      * @param ejected the needs of removable media to leave out
      * @param resumes this host's saved image of the VM is its latest state, so it starts from that
+     * @param followsFailure its last qemu may have left locks behind. A lock on a stopped VM's disk is somebody else's
      */
     record Launch(
             VmId vm,
@@ -81,7 +82,19 @@ public interface Hypervisor {
             boolean keepsStored,
             boolean keepsFirmware,
             Set<String> ejected,
-            boolean resumes) {
+            boolean resumes,
+            boolean followsFailure) {
+        public Launch(
+                VmId vm,
+                Definition definition,
+                String stored,
+                boolean keepsStored,
+                boolean keepsFirmware,
+                Set<String> ejected,
+                boolean resumes) {
+            this(vm, definition, stored, keepsStored, keepsFirmware, ejected, resumes, true);
+        }
+
         public Launch(
                 VmId vm,
                 Definition definition,
@@ -187,6 +200,11 @@ public interface Hypervisor {
         /** Returns the id of the new run. A start that fails deletes nothing that the VM needs. */
         default long start(Launch launch) throws IOException {
             return start(launch.definition());
+        }
+
+        /** Stores the VM with its firmware state and other extras, and leaves it off. A failure changes nothing. */
+        default void receive(Launch launch) throws IOException {
+            throw new IOException("this hypervisor stores no definitions");
         }
 
         /** Live-migrates to the libvirt daemon at the URI, and sends the guest's memory to the address. */

@@ -82,6 +82,14 @@ final class LibvirtSession implements Hypervisor.Session {
     }
 
     @Override
+    public void receive(Hypervisor.Launch launch) throws IOException {
+        call(() -> {
+            starts.receive(launch);
+            return launch;
+        });
+    }
+
+    @Override
     public Map<String, Hypervisor.Place> locate(Set<String> needs, boolean refresh) {
         return LibvirtPlaces.locate(connection, needs, refresh, rescannedNs);
     }

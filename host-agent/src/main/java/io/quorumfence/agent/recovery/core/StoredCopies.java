@@ -1,0 +1,165 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.StoredVm;
+import io.quorumfence.model.recovery.StoredVm.Copy;
+import io.quorumfence.model.recovery.StoredVm.Presence;
+import io.quorumfence.model.recovery.StoredVm.Superseded;
+import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.wire.Sha256;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The stopped VMs in one host's catalog, with their definitions. It numbers the copies that this host writes. */
+final class StoredCopies {
+    private record Key(VmId vm, HostId host) {}
+
+    /** What a copy says, without its numbers. The machine's home is the copy's host. */
+    record Content(
+            Presence presence,
+            VmProfile profile,
+            Machine machine,
+            @Nullable Definition definition) {}
+
+    private final HostId self;
+    private final Catalog catalog;
+    private final LongSupplier leastStamp;
+    private final Map<Key, Definition> definitions = new HashMap<>();
+
+    /** @param leastStamp exceeds the numbers from before this host last joined, which it may have forgotten */
+    StoredCopies(HostId self, Catalog catalog, LongSupplier leastStamp) {
+        this.self = self;
+        this.catalog = catalog;
+        this.leastStamp = leastStamp;
+    }
+
+    /** This host's copy, if it follows the VM's latest run. */
+    Optional<Copy> own(VmId vm) {
+        return catalog.stored(vm).on(self).filter(copy -> copy.run() == catalog.lastRun(vm));
+    }
+
+    Optional<Definition> definition(VmId vm, Copy copy) {
+        return Optional.ofNullable(definitions.get(new Key(vm, copy.host())));
+    }
+
+    /** Whether an operator has moved the VM on from this host's definition, which still has this digest. */
+    boolean mustGo(VmId vm, String digest) {
+        StoredVm stored = catalog.stored(vm);
+        return stored.on(self)
+                .filter(copy -> isInLibvirt(copy) && copy.digest().equals(digest))
+                .filter(copy -> stored.mustGo(copy) && !hasComeBackSince(vm, copy))
+                .isPresent();
+    }
+
+    static boolean isInLibvirt(Copy copy) {
+        return copy.presence() == Presence.COMPLETE || copy.presence() == Presence.DEFINITION;
+    }
+
+    boolean hasComeBackSince(VmId vm, Copy copy) {
+        return catalog.vm(vm)
+                .filter(entry -> entry.home().equals(self) && entry.run() > copy.run())
+                .isPresent();
+    }
+
+    boolean isLatestHere(VmId vm) {
+        return catalog.latestCopies(vm).stream().anyMatch(copy -> copy.host().equals(self));
+    }
+
+    Stream<Bundle.Stored> export(VmId vm) {
+        return catalog.stored(vm).copies().stream()
+                .map(copy -> new Bundle.Stored(vm, copy, definition(vm, copy).orElse(null)));
+    }
+
+    void merge(Bundle.Stored one) {
+        StoredVm row = new StoredVm(one.vm(), List.of(one.copy()));
+        if (catalog.lacks(row)) {
+            catalog.merge(row);
+            definitions.compute(new Key(one.vm(), one.copy().host()), (key, old) -> one.definition());
+            dropObsolete(one.vm());
+        }
+    }
+
+    /** Definitions hold secrets, so none stays that can no longer be started. */
+    void dropObsolete(VmId vm) {
+        StoredVm stored = catalog.stored(vm);
+        stored.copies().stream()
+                .filter(copy -> copy.run() < catalog.lastRun(vm) || stored.mustGo(copy))
+                .forEach(copy -> definitions.remove(new Key(vm, copy.host())));
+    }
+
+    /** Publishes a new version. */
+    void replace(VmId vm, long run, Content content, List<Superseded> older) {
+        List<Superseded> all = new ArrayList<>();
+        catalog.stored(vm).on(content.machine.home()).ifPresent(before -> all.addAll(before.supersedes()));
+        for (Superseded next : older) {
+            all.removeIf(old -> old.host().equals(next.host()) && old.remove() == next.remove());
+            all.add(next);
+        }
+        long stamp = stamp(vm);
+        merge(new Bundle.Stored(vm, copy(run, stamp, stamp, content, all), content.definition));
+    }
+
+    /** Publishes what has changed about a copy whose definition has not. */
+    void update(VmId vm, Copy before, Content content) {
+        LongFunction<Copy> at =
+                revision -> copy(before.run(), before.version(), revision, content, before.supersedes());
+        if (!at.apply(before.revision()).equals(before)
+                || !definition(vm, before).equals(Optional.ofNullable(content.definition))) {
+            merge(new Bundle.Stored(vm, at.apply(stamp(vm)), content.definition));
+        }
+    }
+
+    /** Publishes that this host has no stopped VM where the given copy had one. */
+    void end(VmId vm, Copy last, List<Superseded> older) {
+        Machine nothing = new Machine(self, "", List.of(), false, false, null, false, List.of());
+        VmProfile name = VmProfile.plain(last.profile().name(), 0);
+        replace(vm, last.run(), new Content(Presence.ENDED, name, nothing, null), older);
+    }
+
+    /** The other hosts' copies that must go when this host takes the VM. Equal spare definitions stay. */
+    List<Superseded> displacedBy(VmId vm, Copy source) {
+        return others(
+                vm,
+                true,
+                copy -> copy.host().equals(source.host())
+                        || !copy.digest().equals(source.digest())
+                        || copy.profile().resumes()
+                        || (copy.presence() != Presence.DEFINITION
+                                && (copy.run() > 0 || copy.machine().hasFirmwareState())));
+    }
+
+    List<Superseded> others(VmId vm, boolean remove, Predicate<Copy> which) {
+        return catalog.usableCopies(vm).stream()
+                .filter(copy -> !copy.host().equals(self) && which.test(copy))
+                .map(copy -> new Superseded(copy.host(), copy.version(), remove))
+                .toList();
+    }
+
+    private long stamp(VmId vm) {
+        return catalog.stored(vm).copies().stream().mapToLong(Copy::revision).reduce(leastStamp.getAsLong(), Math::max)
+                + 1;
+    }
+
+    private static Copy copy(long run, long version, long revision, Content content, List<Superseded> older) {
+        String sealed = Stream.ofNullable(content.definition)
+                .flatMap(definition -> definition.extrasOrNone().firmware().stream())
+                .map(Definition.SealedFile::content)
+                .sorted()
+                .collect(Collectors.joining());
+        String firmware = sealed.isEmpty() ? "" : Sha256.hex(sealed).substring(0, 16);
+        return new Copy(run, version, revision, content.presence, content.profile, content.machine, firmware, older);
+    }
+}
