@@ -3,6 +3,8 @@ package io.quorumfence.coordinator.agents;
 import io.quorumfence.coordinator.core.AgentReport;
 import io.vertx.core.Vertx;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Polls one agent for its status, never twice at a time: a poll that hangs delays the next one of this agent and nobody
@@ -11,6 +13,8 @@ import java.util.function.Consumer;
 public final class AgentPoller {
     /** A hurried poll follows the one before it after at least this fraction of the busy pause. */
     private static final int HURRY_DIVISOR = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AgentPoller.class);
 
     private final Vertx vertx;
     private final AgentCalls calls;
@@ -79,12 +83,20 @@ public final class AgentPoller {
         isOut = true;
         isHurried = false;
         startedMs = nowMs();
-        calls.status(agent).onSuccess(report -> {
+        calls.status(agent).onComplete(result -> {
             isOut = false;
             times.add(nowMs() - startedMs);
             if (!isClosed) {
-                sink.accept(report);
-                scheduleNext();
+                // One bad status must not leave the coordinator blind to this agent for good.
+                try {
+                    if (result.succeeded()) {
+                        sink.accept(result.result());
+                    } else {
+                        LOG.warn("cannot use the status of {}; the polls go on", agent.host(), result.cause());
+                    }
+                } finally {
+                    scheduleNext();
+                }
             }
         });
     }
