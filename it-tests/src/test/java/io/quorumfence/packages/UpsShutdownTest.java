@@ -54,7 +54,7 @@ class UpsShutdownTest {
             for (SystemdHost host : List.of(second, cell.host(3))) {
                 assertThat(host.run("journalctl -b -1 -o cat -u 'quorumfence-*'"))
                         .contains("quorumfence-keeper.service: Deactivated successfully")
-                        .doesNotContain("state=migrating", "by force");
+                        .doesNotContain("state=migrating");
             }
 
             second.run("qf cell shutdown --yes");

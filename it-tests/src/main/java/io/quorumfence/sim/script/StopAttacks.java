@@ -52,7 +52,8 @@ final class StopAttacks {
                 attack("cell-shutdown-alone", "the coordinator dies, and an agent restarts", StopAttacks::alone),
                 attack("cell-shutdown-relayed", "only one agent gets the order", StopAttacks::relayed),
                 attack("cell-shutdown-stubborn-guest", "the first guest ignores it", StopAttacks::stubborn),
-                attack("cell-shutdown-with-storage", "slow storages end with the first host", StopAttacks::storage),
+                attack("cell-shutdown-with-storage", "the storages end with the first host", StopAttacks::storage),
+                attack("cell-shutdown-awaits-disarming", "one host's storages stall", StopAttacks::disarming),
                 attack("cell-shutdown-loses-host", "a host dies half way", StopAttacks::losesHost),
                 attack("cell-shutdown-in-drain", "a migration is under way", StopAttacks::inDrain),
                 attack("cell-shutdown-cancelled", "an operator cancels it half way", StopAttacks::cancelled),
@@ -219,6 +220,15 @@ final class StopAttacks {
         cell.h(2).powerOn();
         cell.h(3).powerOn();
         mustAllRun(180_000);
+    }
+
+    private void disarming() {
+        stage.hangStorages(1, 1);
+        shutDown();
+        cell.run(15_000);
+        must(!cell.runs(VM) && !cell.h(2).tmpfs.isShuttingDown && cell.h(2).powered, "an armed host is left alone");
+        stage.hangStorages(1, -1);
+        mustPowerOff(15_000);
     }
 
     /** Its VM is the last one, so the others must stay on until they have fenced it. */

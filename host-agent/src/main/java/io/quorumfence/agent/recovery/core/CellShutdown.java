@@ -50,7 +50,7 @@ public final class CellShutdown {
 
     /** A further order can shorten the deadline, and never extends it. */
     public Receipt order(CellOrder order, long nowNs) {
-        if (!order.hosts().contains(self)) {
+        if (!isForThisBoot(order)) {
             return new Receipt(false, "it has booted since the order was given");
         }
         if (powersOff) {
@@ -72,7 +72,7 @@ public final class CellShutdown {
     }
 
     public void adopt(Taken next, long nowNs) {
-        if (next.order.hosts().contains(self)) {
+        if (isForThisBoot(next.order)) {
             if (next.order.cancelled() && isUnderWay()) {
                 stops.withdraw(StopCalls.Stop::destroys, nowNs);
             }
@@ -82,6 +82,10 @@ public final class CellShutdown {
             repeatNs = nowNs;
             giveUpNs = next.deadlineNs + LATEST_NS + GIVE_UP_NS;
         }
+    }
+
+    private boolean isForThisBoot(CellOrder order) {
+        return order.hosts().contains(self);
     }
 
     public boolean isUnderWay() {

@@ -1,0 +1,93 @@
+package io.quorumfence.coordinator.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.fake.FakeRecovery;
+import io.quorumfence.coordinator.fake.Rig;
+import io.quorumfence.coordinator.fake.Waits;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.testkit.Extended;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The stops that need no agent's help, and the refusals, through a real coordinator before agents of release 0.4. */
+@Extended
+class StopCommandsTest {
+    private final QfRun qf = new QfRun();
+
+    @SuppressWarnings("NullAway.Init")
+    private Rig rig;
+
+    @SuppressWarnings("NullAway.Init")
+    private FakeRecovery cell;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        rig = new Rig(directory);
+        cell = new FakeRecovery(rig);
+    }
+
+    @AfterEach
+    void close() {
+        cell.close();
+        rig.close();
+    }
+
+    private int run(String words) {
+        return qf.run(Map.of("QF_COORDINATOR", cell.url()), words.split(" ", -1));
+    }
+
+    private VmId publish(UnaryOperator<VmEntry> change) {
+        VmId vm = cell.publish("web", "h1", List.of(), change);
+        Waits.until("the planner has it", () -> run("recovery") >= 0 && qf.out.contains("web"));
+        return vm;
+    }
+
+    @Test
+    void aVmThatIsDownStaysOffAndTheAuditLogSaysWhy() {
+        VmId vm = publish(entry -> entry.ended(VmEntry.State.VANISHED));
+
+        assertThat(run("vm shutdown web --why retired")).as(qf.err).isZero();
+
+        assertThat(cell.entry(vm).state()).isEqualTo(VmEntry.State.STOPPED);
+        assertThat(run("vm stop web")).as(qf.err).isZero();
+        Waits.until(
+                "audited",
+                () -> rig.send(cell.url(), "GET", "/v1/audit?role=operate", "", "")
+                        .body()
+                        .matches(".*/v1/vms/web/shutdown[^}]*retired.*"));
+    }
+
+    @Test
+    void olderAgentsGetNoOrder() {
+        publish(entry -> entry);
+
+        assertThat(run("vm stop web")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("the agent of h1 is too old");
+        assertThat(run("cell shutdown --yes")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("agent-too-old");
+        assertThat(run("cell shutdown --cancel")).isZero();
+        assertThat(qf.out).contains("No shutdown is under way");
+        assertThat(run("vm policy web --maintenance stop")).as(qf.err).isZero();
+        assertThat(run("plan --drain h1")).isEqualTo(Exit.DEGRADED);
+        assertThat(qf.out).contains("too old to shut it down");
+    }
+
+    @Test
+    void aBadDeadlineStopsNothing() {
+        VmId vm = publish(entry -> entry.ended(VmEntry.State.VANISHED));
+
+        for (String bad : List.of("0s", "soon", "25h", "1m --force")) {
+            assertThat(run("vm shutdown web --deadline " + bad)).as(bad).isEqualTo(Exit.USAGE);
+            assertThat(qf.err).contains("deadline");
+        }
+        assertThat(cell.entry(vm).state()).isEqualTo(VmEntry.State.VANISHED);
+    }
+}

@@ -1,0 +1,147 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What stops guests and the cell, and what keeps that from costing a VM. */
+final class StopMutants {
+    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
+    private static final String CORE = "coordinator/src/main/java/io/quorumfence/coordinator/core/";
+
+    private StopMutants() {}
+
+    static List<Mutant> all() {
+        return Stream.of(ofGuests(), ofCell(), ofCoordinator())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Mutant> ofGuests() {
+        return List.of(
+                of(
+                        "stop-pressed-once",
+                        AGENT,
+                        "GuestStops",
+                        "notBeforeNs.put(step, nowNs + REPEAT_NS);",
+                        "",
+                        "stop-missed-button"),
+                of(
+                        "overdue-guest-destroyed",
+                        AGENT,
+                        "GuestStops",
+                        "(stop.order.destroys() ? DESTROY_NS : 0)",
+                        "DESTROY_NS",
+                        "stop-ignored"),
+                of(
+                        "stop-orders-forgotten",
+                        AGENT,
+                        "GuestStops",
+                        "jobs.stopping.putIfAbsent(stop.order.vm(), stop)",
+                        "{}",
+                        "cell-shutdown-alone"),
+                of(
+                        "guest-asked-after-resume",
+                        AGENT,
+                        "GuestStops",
+                        "if (!isEmptied) {",
+                        "if (false) {",
+                        "maintenance-restart-resumed"));
+    }
+
+    private static List<Mutant> ofCell() {
+        return List.of(
+                of(
+                        "rebooted-host-powers-off",
+                        AGENT,
+                        "CellShutdown",
+                        "return order.hosts().contains(self);",
+                        "return true;",
+                        "cell-shutdown-in-order"),
+                of(
+                        "guests-stop-in-any-order",
+                        AGENT,
+                        "CellShutdown",
+                        " && order.isDue(entry, elapsed)",
+                        "",
+                        "cell-shutdown-in-order"),
+                of(
+                        "host-off-before-last-guest",
+                        AGENT,
+                        "CellShutdown",
+                        "anyMatch(runs)",
+                        "anyMatch(tracker::runsHere)",
+                        "cell-shutdown-with-storage"),
+                of(
+                        "host-off-while-armed",
+                        AGENT,
+                        "CellShutdown",
+                        "cell.anyArmed()",
+                        "false",
+                        "cell-shutdown-awaits-disarming"),
+                of(
+                        "cell-shutdown-never-ends",
+                        AGENT,
+                        "CellShutdown",
+                        "nowNs >= giveUpNs",
+                        "false",
+                        "cell-shutdown-gives-up"),
+                of(
+                        "cancelled-shutdown-destroys",
+                        AGENT,
+                        "CellShutdown",
+                        "stops.withdraw(StopCalls.Stop::destroys, nowNs);",
+                        "",
+                        "cell-shutdown-cancelled"));
+    }
+
+    private static List<Mutant> ofCoordinator() {
+        return List.of(
+                of(
+                        "first-host-takes-all",
+                        CORE,
+                        "recovery/PlannedWaits",
+                        "< BOOT_NS",
+                        "< 0",
+                        "cell-shutdown-by-priority"),
+                of(
+                        "guest-stopped-without-room",
+                        CORE,
+                        "recovery/MaintenanceStops",
+                        "destination.isEmpty()",
+                        "false",
+                        "maintenance-restart-no-room"),
+                of(
+                        "stopping-guest-loses-room",
+                        CORE,
+                        "recovery/MaintenanceStops",
+                        "pass.placer.place(",
+                        "pass.placer.choose(",
+                        "maintenance-restart-keeps-room"),
+                of(
+                        "restarted-vm-migrates-back",
+                        CORE,
+                        "recovery/Returns",
+                        "MaintenanceStops.applyTo(pass.catalog, entry)",
+                        "false",
+                        "maintenance-restart-drained"),
+                of(
+                        "cell-shutdown-alarms",
+                        CORE,
+                        "notify/Notifier",
+                        "now.cell().isOffOnPurpose()",
+                        "false",
+                        "cell-shutdown-is-quiet"),
+                of(
+                        "cell-start-alarms",
+                        CORE,
+                        "notify/RestartDrafts",
+                        "explained.addAll(now.cell().plannedStops());",
+                        "",
+                        "cell-start-is-quiet"));
+    }
+
+    private static Mutant of(String name, String directory, String type, String find, String replace, String script) {
+        Mutant.Edit edit = new Mutant.Edit(directory, type + ".java", find, replace);
+        return new Mutant(name, "I7", "", 0, List.of(edit), "", List.of()).shownBy(script);
+    }
+}
