@@ -376,6 +376,42 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/balance:
+    get:
+      operationId: planBalance
+      x-role: read
+      summary: The migrations that would restore the rules, make each host's loss fit and even out the load
+      description: Changes nothing. Refused with not-migrated during a hold, a failover or other migrations.
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The plan
+          content: {application/json: {schema: {$ref: "#/components/schemas/Balance"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/vms/{vm}/balance:
+    post:
+      operationId: balanceVm
+      x-role: operate
+      summary: Begin one move of a balance
+      description: Like migrate, but also refused if the cell is busy or its hosts have changed since the plan.
+      parameters:
+        - {name: vm, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/BalanceStep"}}}
+      responses:
+        "200":
+          description: An agent has the change; the list away of /v1/recovery shows the progress
+          content: {application/json: {schema: {$ref: "#/components/schemas/BalanceMove"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
   /v1/vms/{vm}/policy:
     get:
       operationId: showVmPolicy
@@ -1351,6 +1387,42 @@ components:
                     home: {type: string}
                     state: {type: string, enum: [returning, blocked, stays]}
                     detail: {type: string}
+    Balance:
+      type: object
+      required: [cell, moves, hosts, unresolved, notes]
+      properties:
+        cell: {$ref: "#/components/schemas/CellId"}
+        moves:
+          description: Each may need the room that those before it free
+          type: array
+          items: {$ref: "#/components/schemas/BalanceMove"}
+        hosts:
+          description: The hosts in service, with committed memory and CPU load in percent
+          type: array
+          items:
+            type: object
+            required: [host, memory, memoryAfter, cpu, cpuAfter]
+            properties:
+              host: {$ref: "#/components/schemas/HostId"}
+              memory: {type: integer}
+              memoryAfter: {type: integer}
+              cpu: {type: integer}
+              cpuAfter: {type: integer}
+        unresolved: {type: array, items: {type: string}}
+        notes: {type: array, items: {type: string}}
+    BalanceMove:
+      description: One VM, or those of a keep-together group
+      type: object
+      required: [vms]
+      properties:
+        vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
+    BalanceStep:
+      type: object
+      additionalProperties: false
+      required: [host, inService]
+      properties:
+        host: {type: string, description: The destination. The VM's own host withdraws the move.}
+        inService: {type: array, items: {type: string}, description: The hosts of the plan}
     LossPlan:
       type: object
       required: [lose, fits, vms]

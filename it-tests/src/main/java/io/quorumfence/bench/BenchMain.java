@@ -25,6 +25,7 @@ public final class BenchMain {
                 GateRateBench.class,
                 PeersBench.class,
                 PermitsBench.class,
+                PlacementBench.class,
                 RecordBench.class,
                 RecoveryBench.class,
                 ScaleBench.class,

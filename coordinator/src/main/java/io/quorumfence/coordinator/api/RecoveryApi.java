@@ -63,6 +63,12 @@ public final class RecoveryApi {
         Bodies.post(router, "/v1/vms/:vm/policy", inCell(this::setPolicy));
         Bodies.post(router, "/v1/vms/:vm/retry", inCell(this::retry));
         Bodies.post(router, "/v1/vms/:vm/forget", inCell(this::forget));
+        BalanceApi balance = new BalanceApi(gate);
+        router.get("/v1/balance").handler(Bodies.handler(inCell(balance::plan)));
+        Bodies.post(
+                router,
+                "/v1/vms/:vm/balance",
+                inCell((request, view, loop) -> balance.move(request, view, loop, vm(request, loop))));
         StopApi stops = new StopApi(gate);
         Bodies.post(
                 router,
@@ -201,20 +207,20 @@ public final class RecoveryApi {
                     .send(request);
             return;
         }
-        VmOutlook plan =
-                loop.planner().planMigration(entry, wanted, CellFacts.of(view).orElseThrow(), gate.nowNs());
-        HostId destination = plan.destination();
-        if (destination == null) {
+        List<VmOutlook> group = loop.planner()
+                .planGroupMigration(entry, wanted, CellFacts.of(view).orElseThrow(), gate.nowNs());
+        VmOutlook plan = group.get(0);
+        if (plan.destination() == null) {
             notMigrated(plan.detail()).send(request);
         } else {
             answer(
                     request,
-                    loop.edit(MoveEdits.assign(catalog, entry, destination)),
+                    loop.edit(MoveEdits.assign(catalog, group)),
                     () -> PlannedVms.of(List.of(plan), catalog).get(0));
         }
     }
 
-    private static Reply notMigrated(String why) {
+    static Reply notMigrated(String why) {
         return Reply.refusal(409, RecoveryRefusal.NOT_MIGRATED, why);
     }
 
@@ -222,6 +228,10 @@ public final class RecoveryApi {
         VmId vm = vm(request, loop);
         VmPolicy policy = PolicyBody.apply(
                 Bodies.tree(request), vm, loop.planner().catalog(), Names.of(request, gate), view.hosts());
+        Optional<String> contradiction = loop.planner().contradiction(vm, policy);
+        if (contradiction.isPresent()) {
+            throw new BadBody("the rules would contradict each other: " + contradiction.get());
+        }
         List<Catalog.Policy> rows = loop.planner().catalog().policyRows(vm, policy, System.currentTimeMillis());
         answer(request, loop.edit(new Edit(rows, List.of(), List.of())), () -> policy(vm, loop));
     }
@@ -293,7 +303,7 @@ public final class RecoveryApi {
         return Math.max(revision.orElse(0L) + 1, System.currentTimeMillis());
     }
 
-    private static void answer(RoutingContext request, Future<?> edit, Supplier<Record> answer) {
+    static void answer(RoutingContext request, Future<?> edit, Supplier<Record> answer) {
         edit.onSuccess(done -> Reply.json(200, answer.get()).send(request))
                 .onFailure(cause -> unavailable("no agent confirmed the change: " + cause.getMessage())
                         .send(request));

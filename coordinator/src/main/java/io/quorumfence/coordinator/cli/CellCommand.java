@@ -33,6 +33,7 @@ import picocli.CommandLine.ParentCommand;
         name = "cell",
         description = "Sets a cell up, changes it, reboots it, shuts it down or puts it on hold.",
         subcommands = {
+            BalanceCommand.class,
             RebootCommand.class,
             CellShutdownCommand.class,
             HoldCommand.class,

@@ -55,12 +55,16 @@ final class CoordinatorClient {
 
     /** Reads, and leaves the status to the caller. It is 503 only if no coordinator does better. */
     Answer look(String path) {
+        return look(path, ANSWER_LIMIT);
+    }
+
+    Answer look(String path, Duration limit) {
         List<CliFault> failures = new ArrayList<>();
         Map.Entry<URI, Answer> unavailable = null;
         for (URI address : List.copyOf(addresses)) {
             Connection connection = connection(address);
             try {
-                Answer answer = connection.send("GET", path, null, ANSWER_LIMIT);
+                Answer answer = connection.send("GET", path, null, limit);
                 if (answer.status() != 503) {
                     return stayWith(address, answer);
                 }

@@ -41,7 +41,11 @@ record FencingDialog(Qf qf, NamedHost host, long usualMs) {
 
     /** Asks for the name of a host or cell. Empty without an answer. */
     static String typed(PrintWriter prompt, String what) {
-        prompt.print("Type the " + what + "'s name to confirm: ");
+        return answer(prompt, "Type the " + what + "'s name to confirm: ");
+    }
+
+    static String answer(PrintWriter prompt, String question) {
+        prompt.print(question);
         prompt.flush();
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();

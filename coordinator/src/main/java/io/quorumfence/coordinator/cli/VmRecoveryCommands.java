@@ -5,12 +5,15 @@ import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.wire.api.PolicyField;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -121,8 +124,13 @@ final class VmRecoveryCommands {
             Qf qf = RecoveryScreens.root(spec);
             long endNs = wait.endNs();
             PlannedVm plan = request(qf, host);
-            MoveWait.Result result =
-                    MoveWait.await(qf, vm.cell, away -> away.vm().equals(plan.vm()), endNs);
+            List<PlannedVm> partners = partners(qf, plan);
+            MoveWait.Result result = MoveWait.await(
+                    qf,
+                    vm.cell,
+                    away -> away.vm().equals(plan.vm())
+                            || partners.stream().anyMatch(one -> one.vm().equals(away.vm())),
+                    endNs);
             PlannedVm now = result.cell().vms().stream()
                     .filter(one -> one.vm().equals(plan.vm()))
                     .findFirst()
@@ -130,9 +138,15 @@ final class VmRecoveryCommands {
             String line;
             if (result.exit() == Exit.PENDING) {
                 line = "MIGRATING: VM " + plan.name() + " is on its way to " + plan.destination() + "; see qf recovery";
-            } else if (now.host().equals(plan.destination())) {
+            } else if (now.host().equals(plan.destination()) && result.open().isEmpty()) {
                 line = (now.host().equals(plan.host()) ? "STAYS" : "MIGRATED") + ": VM " + plan.name() + " is on "
-                        + now.host();
+                        + now.host()
+                        + (partners.isEmpty()
+                                ? ""
+                                : ", together with "
+                                        + Phrases.some(partners.stream()
+                                                .map(PlannedVm::name)
+                                                .toList()));
             } else {
                 throw withdrawn(qf, result);
             }
@@ -142,16 +156,40 @@ final class VmRecoveryCommands {
             return result.exit();
         }
 
+        /** The VMs of keep-together groups that are due on the same host. */
+        private List<PlannedVm> partners(Qf qf, PlannedVm plan) {
+            if (!hasGroup(plan)) {
+                return List.of();
+            }
+            Recovery.CellRecovery cell = MoveWait.look(qf, vm.cell);
+            Set<String> due = Text.orNone(cell.away()).stream()
+                    .filter(away -> away.home().equals(plan.destination())
+                            && away.state().equals("returning"))
+                    .map(Recovery.AwayVm::vm)
+                    .collect(Collectors.toSet());
+            return cell.vms().stream()
+                    .filter(one ->
+                            hasGroup(one) && due.contains(one.vm()) && !one.vm().equals(plan.vm()))
+                    .toList();
+        }
+
+        private static boolean hasGroup(PlannedVm one) {
+            return one.policy() != null && !Text.orNone(one.policy().together()).isEmpty();
+        }
+
         /** A request that stood on would move the VM when nobody expects it. */
         private CliFault withdrawn(Qf qf, MoveWait.Result result) {
+            String name = vm.name;
             String why = " was stopped or moved elsewhere meanwhile";
             if (!result.open().isEmpty()) {
                 Recovery.AwayVm stuck = result.open().get(0);
                 // The planner's advice holds only while the request stands.
+                vm.name = stuck.vm();
+                name = stuck.name();
                 why = " stays on " + request(qf, stuck.host()).host() + ": "
                         + stuck.detail().replace("qf host return " + stuck.home(), "repeating this command");
             }
-            return new CliFault(Exit.REFUSED, Text.printable("NOT MIGRATED: VM " + vm.name + why));
+            return new CliFault(Exit.REFUSED, Text.printable("NOT MIGRATED: VM " + name + why));
         }
 
         private PlannedVm request(Qf qf, @Nullable String destination) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.Audit;
+import io.quorumfence.coordinator.view.Balance;
 import io.quorumfence.coordinator.view.BatchAnswer;
 import io.quorumfence.coordinator.view.ClassList;
 import io.quorumfence.coordinator.view.CloudStackReport;
@@ -69,6 +70,8 @@ class ContractTest {
             Map.entry("returnVms", Receipts.DrainState.class),
             Map.entry("reportReboot", Receipts.RebootNoted.class),
             Map.entry("migrateVm", PlannedVm.class),
+            Map.entry("planBalance", Balance.class),
+            Map.entry("balanceVm", Balance.Move.class),
             Map.entry("showVmPolicy", Receipts.VmWithPolicy.class),
             Map.entry("setVmPolicy", Receipts.VmWithPolicy.class),
             Map.entry("retryVm", Receipts.VmWithPolicy.class),
@@ -113,6 +116,7 @@ class ContractTest {
             Map.entry("returnVms", RecoveryApi.ReturnBody.class),
             Map.entry("reportReboot", Requests.RebootReport.class),
             Map.entry("migrateVm", Requests.Migration.class),
+            Map.entry("balanceVm", Balance.Step.class),
             Map.entry("setVmPolicy", PolicyChange.class),
             Map.entry("retryVm", Requests.Retry.class),
             Map.entry("forgetVm", RecoveryApi.ForgetBody.class),

@@ -45,6 +45,7 @@ public final class Mutants {
                         RecoveryMutants.all(),
                         ReturnMutants.all(),
                         MigrationMutants.all(),
+                        PlacementMutants.all(),
                         DirectPermitMutants.all(),
                         DefinitionMutants.all(),
                         SecondWriterMutants.all(),

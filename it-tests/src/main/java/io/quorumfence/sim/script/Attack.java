@@ -97,6 +97,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 StopAttacks.all(),
                 MaintenanceAttacks.all(),
                 MigrationAttacks.all(),
+                PlacementAttacks.all(),
                 FailoverStepAttacks.all(),
                 RebootAttacks.all(),
                 DirectPermitAttacks.all(),

@@ -1,12 +1,14 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.recovery.BalancePlan;
 import io.quorumfence.coordinator.core.recovery.MigrationEstimate;
 import io.quorumfence.coordinator.core.recovery.MoveEdits;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
@@ -78,6 +80,39 @@ public final class SimPlanner {
     /** The estimate of {@code qf plan --drain}. */
     public MigrationEstimate planDrain(SimHost host) {
         return planner.estimate(host.id, planner.planDrain(host.id, gate.facts().orElseThrow(), gate.nowNs()));
+    }
+
+    /** As {@code qf cell balance --dry-run}. Empty while the cell is busy. */
+    public Optional<BalancePlan> planBalance() {
+        return gate.facts()
+                .filter(facts -> planner.balanceObstacle(facts, gate.nowNs()).isEmpty())
+                .map(facts -> planner.planBalance(facts, gate.nowNs()).get());
+    }
+
+    /** Begins one move of the plan, or withdraws it with the VM's own host. Returns false if the planner refuses. */
+    public boolean balance(BalancePlan plan, VmId vm, HostId to) {
+        List<VmOutlook> group = planner.planBalanceMove(
+                planner.catalog().vm(vm).orElseThrow(),
+                to,
+                plan.hosts().stream().map(BalancePlan.Load::host).toList(),
+                gate.facts().orElseThrow(),
+                gate.nowNs());
+        boolean isAccepted = group.get(0).destination() != null;
+        if (isAccepted) {
+            edit(MoveEdits.balance(planner.catalog(), group));
+        }
+        return isAccepted;
+    }
+
+    /** As {@code qf vm migrate}. */
+    public void migrate(VmId vm, SimHost to) {
+        edit(MoveEdits.assign(
+                planner.catalog(),
+                planner.planGroupMigration(
+                        planner.catalog().vm(vm).orElseThrow(),
+                        Optional.of(to.id),
+                        gate.facts().orElseThrow(),
+                        gate.nowNs())));
     }
 
     /** As {@code qf host resume}. */

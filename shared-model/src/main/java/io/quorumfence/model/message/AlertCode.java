@@ -174,6 +174,10 @@ public enum AlertCode implements Message {
             "recovery-at-risk",
             "A running VM would not come back after the loss of its host.",
             "Remove the cause that qf recovery shows, or run qf vm policy VM --accept-risk."),
+    PLACEMENT_RULE(
+            "placement-rule",
+            "Running VMs break a strict placement rule.",
+            "Run qf cell balance, or change the rule that qf recovery shows."),
     RECOVERY_BLOCKED(
             "recovery-blocked",
             "A VM cannot be restarted or migrated.",

@@ -3,11 +3,14 @@ package io.quorumfence.coordinator.core.condition;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.MigrationProgress;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Policy;
 import io.quorumfence.coordinator.view.RiskSummary;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -36,6 +39,17 @@ public final class PlannedVms {
                         .map(vm -> of(vm, null, null))
                         .toList(),
                 nextStep);
+    }
+
+    static Alert ruleAlert(List<String> names) {
+        AlertCode code = AlertCode.PLACEMENT_RULE;
+        return new Alert(
+                code.code(),
+                "A strict placement rule is broken for " + Phrases.some(names) + ".",
+                code.remedy(),
+                null,
+                List.of(),
+                List.of());
     }
 
     public static List<PlannedVm> of(List<VmOutlook> outlooks, Catalog catalog) {

@@ -34,6 +34,7 @@ public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.Cel
             AlertCode.HOST_OVERDUE,
             AlertCode.REBOOT_HALTED,
             AlertCode.JOURNAL_TORN,
+            AlertCode.PLACEMENT_RULE,
             AlertCode.RECEIVER_FAILING,
             AlertCode.RECORD_NEARLY_FULL,
             AlertCode.START_FORCED,

@@ -12,7 +12,7 @@ import java.util.List;
  */
 public record BalancePlan(List<Move> moves, List<Load> hosts, List<String> unresolved, List<String> notes) {
     /** One VM, or the VMs of a keep-together group that are not on the destination yet. */
-    public record Move(List<VmOutlook> vms, HostId to, String why) {}
+    public record Move(List<VmOutlook> vms, HostId to) {}
 
     /** A host's load in percent, now and after all moves. The memory is that committed to VMs. */
     public record Load(HostId host, int memory, int memoryAfter, int cpu, int cpuAfter) {}

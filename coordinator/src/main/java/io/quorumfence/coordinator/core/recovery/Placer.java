@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The placement operation of one planning pass: which hosts can take a VM, and which one gets it. */
@@ -308,12 +309,7 @@ final class Placer {
             return Optional.of("cannot use one of its disks");
         }
         Optional<String> conflict = move == Kind.START && traits(entry).isContested()
-                ? catalog.diskUsers()
-                        .conflict(
-                                entry,
-                                host,
-                                other -> starting.contains(other.vm())
-                                        || cell.hostOf(other.vm()).isPresent())
+                ? diskConflict(entry, host, starting)
                 : Optional.empty();
         return conflict.map(why -> "must not start it: " + why)
                 .or(() -> report(host)
@@ -323,6 +319,15 @@ final class Placer {
                                 traits(entry).policy().hostsOrDefault().contains(host)))
                 .or(() -> cell.occupants(host).objection(entry, traits(entry).fixedPorts()))
                 .or(() -> report(host).obstacle(entry));
+    }
+
+    /** A reason that holds without the VMs placed in this pass says more than one that these cause. */
+    private Optional<String> diskConflict(VmEntry entry, HostId host, Set<VmId> starting) {
+        Predicate<VmEntry> isActive = other ->
+                starting.contains(other.vm()) || cell.hostOf(other.vm()).isPresent();
+        return catalog.diskUsers()
+                .conflict(entry, host, isActive.and(other -> !placed.containsKey(other.vm())))
+                .or(() -> catalog.diskUsers().conflict(entry, host, isActive));
     }
 
     private Traits traits(VmEntry entry) {

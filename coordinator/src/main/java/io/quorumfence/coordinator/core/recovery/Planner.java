@@ -5,6 +5,7 @@ import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Confirmations;
@@ -210,12 +211,8 @@ public final class Planner {
     }
 
     /** Why the VM cannot have this operator's policy. A contradiction that stands already does not count. */
-    public Optional<String> contradiction(VmEntry vm, VmPolicy operators) {
-        Optional<String> before =
-                RuleBreaches.contradiction(catalog, new PlacementRule.Subject(vm, catalog.policy(vm)));
-        return RuleBreaches.contradiction(
-                        catalog, new PlacementRule.Subject(vm, operators.over(catalog.declaredPolicy(vm))))
-                .filter(why -> !before.equals(Optional.of(why)));
+    public Optional<String> contradiction(VmId vm, VmPolicy operators) {
+        return RuleBreaches.newContradiction(catalog, vm, operators);
     }
 
     /** The names of the running VMs that break a strict placement rule, as of the latest step. */

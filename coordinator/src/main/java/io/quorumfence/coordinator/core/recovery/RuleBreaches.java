@@ -7,6 +7,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -82,8 +83,15 @@ final class RuleBreaches {
                 .toList();
     }
 
-    /** Stopped VMs count too, because they may start at any time. */
-    static Optional<String> contradiction(Catalog catalog, Subject changed) {
+    static Optional<String> newContradiction(Catalog catalog, VmId vm, VmPolicy operators) {
+        return catalog.vm(vm)
+                .flatMap(entry -> contradiction(
+                                catalog, new Subject(entry, operators.over(Catalog.declaredPolicy(entry))))
+                        .filter(why -> !contradiction(catalog, new Subject(entry, catalog.policy(entry)))
+                                .equals(Optional.of(why))));
+    }
+
+    private static Optional<String> contradiction(Catalog catalog, Subject changed) {
         List<Subject> all = Stream.concat(
                         Stream.of(changed),
                         catalog.wanted().stream()

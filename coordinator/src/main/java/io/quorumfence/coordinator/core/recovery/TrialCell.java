@@ -261,8 +261,7 @@ final class TrialCell {
                                         "",
                                         step.why))
                                 .toList(),
-                        step.to,
-                        step.why))
+                        step.to))
                 .toList();
     }
 }

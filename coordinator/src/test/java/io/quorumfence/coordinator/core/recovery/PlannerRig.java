@@ -10,6 +10,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.HostUsage;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -71,6 +72,24 @@ final class PlannerRig {
         capacities.put(
                 host,
                 new Capacity("", 4_608, 4_608, List.of(), List.of(), new RecoveryCalls.Survey(findings, List.of())));
+    }
+
+    /** A fit host with ten CPUs, and so much memory for VMs. */
+    void host(HostId host, long roomMiB, long availableMiB, int cpuPercent, HostUsage.Vm... vms) {
+        set(host, Health.FIT);
+        RecoveryCalls.Survey survey =
+                new RecoveryCalls.Survey(List.of(), List.of()).with(new HostUsage(10, cpuPercent, List.of(vms)));
+        capacities.put(host, new Capacity("", roomMiB + 512, availableMiB, List.of(), List.of(), survey));
+    }
+
+    void host(HostId host, long roomMiB) {
+        host(host, roomMiB, roomMiB, 0);
+    }
+
+    /** The VM has started on the host, or migrated to it. */
+    void arrive(VmId vm, HostId host) {
+        VmEntry entry = catalog.vm(vm).orElseThrow();
+        catalog.merge(entry.started(new VmEntry.Location(host, BOOT, entry.run() + 1), entry.profile()));
     }
 
     void set(HostId host, Health health) {

@@ -1,0 +1,170 @@
+package io.quorumfence.coordinator.cli;
+
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Balance;
+import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.model.message.Phrases;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code qf cell balance}. It asks for one move at a time, so a command that is killed leaves no queue behind. */
+@Command(
+        name = "balance",
+        description = "Shows the migrations that restore the placement rules, make each host's loss fit and even out"
+                + " the load. Then asks, and carries them out. Exit code 1 if a rule or a loss stays unresolved,"
+                + " 3 if the cell is busy or a VM cannot move, 4 if one is still moving.")
+final class BalanceCommand implements Callable<Integer> {
+    /** The hosts need some seconds to report the memory that the previous move has freed. */
+    private static final int REFUSED_LOOKS = 30;
+
+    private static final Duration PLAN_LIMIT = Duration.ofMinutes(3);
+
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Option(names = "--dry-run", description = "only show the migrations")
+    private boolean dryRun;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "do not ask; needed in a timer")
+    private boolean yes;
+
+    @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
+    private @Nullable String cell;
+
+    @Mixin
+    private MoveWait wait = new MoveWait();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Qf qf = RecoveryScreens.root(spec);
+        long waitNs = wait.endNs() - System.nanoTime();
+        CoordinatorClient.Answer answer = qf.client().look("/v1/balance" + Text.inCell(cell), PLAN_LIMIT);
+        if (answer.status() != 200) {
+            throw Received.fault(answer, "NOT BALANCED: ");
+        }
+        Received<Balance> received = Received.of(answer.body(), Balance.class);
+        Balance plan = received.value();
+        received.print(qf, lines(plan));
+        if (!dryRun && !plan.moves().isEmpty()) {
+            String migrations = Phrases.count(
+                    plan.moves().stream().mapToInt(move -> move.vms().size()).sum(), "migration");
+            if (!yes
+                    && !FencingDialog.answer(spec.commandLine().getErr(), "Carry out " + migrations + "? [y/N] ")
+                            .matches("(?i)y|yes")) {
+                throw new CliFault(Exit.USAGE, "not confirmed, so nothing was moved; --yes skips the question");
+            }
+            long endNs = System.nanoTime() + waitNs;
+            for (Balance.Move move : plan.moves()) {
+                carryOut(qf, plan, move, endNs);
+            }
+            say(qf, (plan.unresolved().isEmpty() ? "BALANCED" : "PARTLY BALANCED") + ": " + migrations + " done");
+        }
+        return plan.unresolved().isEmpty() ? Exit.OK : Exit.DEGRADED;
+    }
+
+    private static List<String> lines(Balance plan) {
+        List<String> lines = new ArrayList<>();
+        if (plan.moves().isEmpty()) {
+            lines.add("No migration would improve cell " + plan.cell() + ".");
+        } else {
+            Table moves = new Table().row("VM", "MEMORY", "FROM", "TO", "WHY");
+            plan.moves()
+                    .forEach(move -> move.vms()
+                            .forEach(vm -> moves.row(
+                                    vm.name(),
+                                    vm.memoryMiB() + " MiB",
+                                    vm.host(),
+                                    String.valueOf(vm.destination()),
+                                    vm.detail())));
+            lines.addAll(moves.lines());
+        }
+        Table hosts = new Table().row("HOST", "COMMITTED", "CPU");
+        plan.hosts()
+                .forEach(host -> hosts.row(
+                        host.host(), change(host.memory(), host.memoryAfter()), change(host.cpu(), host.cpuAfter())));
+        lines.add("");
+        lines.addAll(hosts.lines());
+        plan.unresolved().forEach(line -> lines.add("UNRESOLVED: " + line));
+        plan.notes().forEach(line -> lines.add("note: " + line));
+        return lines;
+    }
+
+    private static String change(int now, int after) {
+        return now + " %" + (now == after ? "" : " -> " + after + " %");
+    }
+
+    private void carryOut(Qf qf, Balance plan, Balance.Move move, long endNs) throws InterruptedException {
+        PlannedVm first = move.vms().get(0);
+        String to = String.valueOf(first.destination());
+        Set<String> vms = move.vms().stream().map(PlannedVm::vm).collect(Collectors.toSet());
+        String names = Phrases.some(move.vms().stream().map(PlannedVm::name).toList());
+        request(qf, plan, first.vm(), to, "BALANCE STOPPED before " + names + ": ");
+        MoveWait.Result result = MoveWait.await(qf, cell, away -> vms.contains(away.vm()), endNs);
+        if (result.exit() == Exit.PENDING) {
+            throw new CliFault(
+                    Exit.PENDING,
+                    Text.printable("BALANCE STOPPED by --wait; the migration of " + names + " to " + to + " goes on"));
+        }
+        if (result.cell().vms().stream()
+                        .filter(vm -> vms.contains(vm.vm())
+                                && vm.host().equals(to)
+                                && vm.state().equals("running"))
+                        .count()
+                < vms.size()) {
+            String why = names + " stopped or moved elsewhere meanwhile";
+            if (!result.open().isEmpty()) {
+                Recovery.AwayVm stuck = result.open().get(0);
+                why = "VM " + stuck.name() + " stays on " + stuck.host() + ": "
+                        + stuck.detail()
+                                .replace(
+                                        "qf host return " + to + " tries again",
+                                        "a balance skips it until qf vm retry " + stuck.name());
+                request(
+                        qf,
+                        plan,
+                        stuck.vm(),
+                        stuck.host(),
+                        "BALANCE STOPPED: " + why + "; its move is not withdrawn: ");
+            }
+            throw new CliFault(Exit.REFUSED, Text.printable("BALANCE STOPPED: " + why));
+        }
+        say(qf, "MIGRATED: " + names + " to " + to);
+    }
+
+    private void request(Qf qf, Balance plan, String vm, String host, String refused) throws InterruptedException {
+        JsonObject step = ApiJson.object(new Balance.Step(
+                host, plan.hosts().stream().map(Balance.Load::host).toList()));
+        for (int looks = 0; ; looks++) {
+            CoordinatorClient.Answer answer =
+                    qf.client().post("/v1/vms/" + vm + "/balance" + Text.inCell(cell), step, Duration.ZERO);
+            if (answer.status() == 200) {
+                return;
+            }
+            if (answer.status() != 409 || looks == REFUSED_LOOKS) {
+                throw Received.fault(answer, refused);
+            }
+            Thread.sleep(MoveWait.LOOK_MS);
+        }
+    }
+
+    private static void say(Qf qf, String line) {
+        if (!qf.wantsJson()) {
+            Text.print(qf, new JsonObject(), List.of(line));
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import static io.quorumfence.coordinator.core.recovery.PlannerRig.H1;
+import static io.quorumfence.coordinator.core.recovery.PlannerRig.H2;
+import static io.quorumfence.coordinator.core.recovery.PlannerRig.H3;
+import static io.quorumfence.coordinator.core.recovery.Policies.NONE;
+import static io.quorumfence.coordinator.core.recovery.Policies.apart;
+import static io.quorumfence.coordinator.core.recovery.Policies.only;
+import static io.quorumfence.coordinator.core.recovery.Policies.prefer;
+import static io.quorumfence.coordinator.core.recovery.Policies.priority;
+import static io.quorumfence.coordinator.core.recovery.Policies.spread;
+import static io.quorumfence.coordinator.core.recovery.Policies.together;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PlacementRulesTest {
+    private final PlannerRig rig = new PlannerRig(RecoverySettings.Mode.RESTART);
+
+    @Test
+    void overlappingGroupsRestartOnOneHost() {
+        rig.vm(H1, 1_000, together("a"));
+        rig.vm(H1, 1_000, together("a", "b"));
+        rig.vm(H1, 1_000, together("b").over(only(H1, H3)));
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.destinations(1)).containsExactly(H3, H3, H3);
+    }
+
+    @Test
+    void aGroupThatFitsNoHostIsNamedBeforeAndAfterTheFailure() {
+        VmEntry vm = rig.vm(H1, 3_000, together("shop"));
+        rig.vm(H1, 3_000, together("shop"));
+        rig.run(4);
+        assertThat(rig.outlook(vm).code()).isEqualTo("at-risk");
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.run(1)).isEmpty();
+        assertThat(rig.outlook(vm).detail()).contains("6000 MiB are needed for keep-together group shop");
+    }
+
+    @Test
+    void aVmJoinsItsRunningPartnerAndElseStillRestarts() {
+        rig.vm(H3, 1_500, together("a"));
+        rig.vm(H3, 1_500, together("b"));
+        rig.vm(H1, 1_000, together("a"));
+        rig.vm(H1, 900, together("b"));
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.destinations(1)).containsExactly(H3, H2);
+    }
+
+    @Test
+    void ofTwoPermitsThatSplitAGroupOnlyTheOlderIsUsed() {
+        VmEntry first = rig.vm(H1, 1, together("a"));
+        rig.grant(first, H3);
+        rig.grant(rig.vm(H1, 1, together("a")), H2);
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.run(1))
+                .containsExactly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1)));
+    }
+
+    @Test
+    void aRequestedMigrationTakesTheGroupOrSaysWhyNot() {
+        VmEntry vm = rig.vm(H1, 1_000, together("a"));
+        rig.vm(H1, 1_000, together("a"));
+        rig.vm(H2, 3_000, NONE);
+        rig.run(1);
+        assertThat(rig.planner.planGroupMigration(vm, Optional.empty(), rig.facts(), 0))
+                .extracting(VmOutlook::destination)
+                .containsExactly(H3, H3);
+        assertThat(rig.planner
+                        .planMigration(vm, Optional.of(H2), rig.facts(), 0)
+                        .detail())
+                .contains("h2 has 1096 MiB", "keep-together group a");
+    }
+
+    @Test
+    void aVmDoesNotReturnWithoutItsGroup() {
+        VmEntry vm = rig.vm(H1, 1, together("a"));
+        rig.vm(H1, 1, together("a"));
+        rig.catalog.merge(new Catalog.Changes(
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                null,
+                MoveEdits.assign(rig.catalog, vm, H2).origins()));
+        assertThat(rig.run(8)).isEmpty();
+        assertThat(rig.planner.returns().get(0).detail()).contains("keep-together group a");
+    }
+
+    @Test
+    void anotherVmMakesWayBeforeASpreadGroupYields() {
+        rig.vm(H2, 2_000, spread("dns"));
+        rig.vm(H3, 1_500, NONE);
+        rig.vm(H1, 2_000, priority(9));
+        rig.vm(H1, 2_000, spread("dns"));
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.destinations(1)).containsExactly(H2, H3);
+    }
+
+    @Test
+    void aSpreadGroupYieldsToALesserVmThatWouldStayDown() {
+        rig.vm(H2, 2_000, spread("dns"));
+        rig.vm(H1, 2_000, spread("dns").over(priority(9)));
+        rig.vm(H1, 4_000, NONE);
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.destinations(1)).containsExactly(H2, H3);
+    }
+
+    @Test
+    void spreadYieldsInADrainAndApartDoesNot() {
+        rig.set(H3, CellFacts.Health.GONE);
+        rig.vm(H2, 1, spread("dns").over(apart("db")));
+        rig.vm(H1, 2, spread("dns"));
+        rig.vm(H1, 1, apart("db"));
+        rig.run(1);
+        assertThat(rig.planner.planDrain(H1, rig.facts(), 0))
+                .extracting(VmOutlook::destination)
+                .containsExactly(H2, null);
+    }
+
+    @Test
+    void preferredHostsComeFirstUntilTheyAreFull() {
+        IntStream.range(0, 3).forEach(n -> rig.vm(H1, 2_000, prefer(H1, H3)));
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.destinations(1)).containsExactly(H3, H3, H2);
+    }
+
+    @Test
+    void eachOutlookNamesItsBrokenRuleAndOnlyStrictOnesAlert() {
+        Map<String, VmEntry> strict = Map.of(
+                "keep-apart group db",
+                rig.vm(H1, 1, apart("db")),
+                "keep-together group a",
+                rig.vm(H2, 1, together("a")),
+                "allowed hosts are h3",
+                rig.vm(H1, 1, only(H3)));
+        Map<String, VmEntry> soft = Map.of(
+                "spread group dns", rig.vm(H1, 1, spread("dns")), "preferred host (h2)", rig.vm(H1, 1, prefer(H2)));
+        rig.vm(H1, 1, apart("db").over(spread("dns")).over(together("a")));
+        rig.run(5);
+        strict.forEach((text, vm) -> assertThat(rig.outlook(vm).toString()).contains("rule-broken", text));
+        soft.forEach((text, vm) -> assertThat(rig.outlook(vm).toString()).contains("rule-yielded", text));
+        assertThat(rig.planner.breakingRules()).hasSize(4);
+    }
+
+    @Test
+    void contradictoryPoliciesAreRefusedWithTheReason() {
+        rig.vm(H1, 1, together("a").over(apart("db")).over(spread("dns")).over(only(H1)));
+        VmId vm = rig.vm(H1, 1, together("a")).vm();
+        rig.run(1);
+        Map.of(
+                        apart("db"),
+                        "both in keep-apart group db",
+                        spread("dns"),
+                        "both in spread group dns",
+                        only(H2),
+                        "no allowed host in common",
+                        only(H1).over(prefer(H2)),
+                        "prefers h2",
+                        apart("a"),
+                        "cannot be both")
+                .forEach((policy, why) -> assertThat(
+                                rig.planner.contradiction(vm, policy).orElse(""))
+                        .contains(why));
+        assertThat(rig.planner.contradiction(vm, only(H1, H2).over(apart("web"))))
+                .isEmpty();
+    }
+
+    @Test
+    void aContradictionInTheXmlIsReportedAndCostsNoVm() {
+        VmEntry vm = rig.vm(H1, 1, together("a").over(apart("db")));
+        rig.vm(H1, 1, together("a").over(apart("db")));
+        rig.run(1);
+        assertThat(rig.outlook(vm).detail()).contains("contradict");
+        assertThat(rig.planner.contradiction(vm.vm(), priority(1))).isEmpty();
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.destinations(1)).containsExactly(H2, H3);
+    }
+}
