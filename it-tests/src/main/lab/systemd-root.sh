@@ -23,7 +23,8 @@ make_root() {
         apt-get install -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "${packages[@]}"
     mkdir -p "$new/var/cache/spare/partial"
     unshare --mount --pid --fork --root="$new" --mount-proc \
-        apt-get install -y --no-install-recommends --download-only -o Dir::Cache::archives=/var/cache/spare "${spare[@]}"
+        apt-get install -y --no-install-recommends --download-only -o Dir::Cache::archives=/var/cache/spare \
+        "${spare[@]}"
     # Without its lists apt looks for no recommended package on hosts that have no way out.
     rm -rf "$new"/usr/sbin/policy-rc.d "$new"/var/lib/apt/lists/* "$new"/var/cache/apt/{*.bin,archives/*.deb}
     rm -f "$new"/etc/ssh/ssh_host_* "$new"/etc/machine-id "$new"/var/lib/dbus/machine-id

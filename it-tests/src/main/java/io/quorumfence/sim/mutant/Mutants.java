@@ -44,6 +44,7 @@ public final class Mutants {
                         FailoverMutants.all(),
                         RecoveryMutants.all(),
                         ReturnMutants.all(),
+                        StopMutants.all(),
                         MigrationMutants.all(),
                         PlacementMutants.all(),
                         DirectPermitMutants.all(),
