@@ -167,11 +167,13 @@ paths:
       x-role: read
       summary: The condition of every VM that is not stopped
       parameters:
+        - {name: stopped, in: query, description: Append the stopped VMs, schema: {type: boolean, default: false}}
         - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
       responses:
         "200":
           description: By cell, host and name
           content: {application/json: {schema: {$ref: "#/components/schemas/VmListing"}}}
+        "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
   /v1/vms/{vm}:
     get:
@@ -357,11 +359,35 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/vms/{vm}/start:
+    post:
+      operationId: startVm
+      x-role: operate
+      summary: Start a VM that is stopped or down
+      description: |
+        Waits for the result. Refused with not-started, definitions-differ, or the code of a hold. After a refusal, the
+        request starts nothing. The same call joins a request that is under way.
+      parameters:
+        - {name: vm, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/VmStart"}}}
+      responses:
+        "200":
+          description: The VM runs
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmOutlook"}}}
+        "202":
+          description: The wait is over and the request goes on; /v1/vms/{vm} on this coordinator shows the result
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmOutlook"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
   /v1/vms/{vm}/migrate:
     post:
       operationId: migrateVm
       x-role: operate
-      summary: Live-migrate one VM
+      summary: Live-migrate one VM, or move a stopped one
       description: Refused with not-migrated if placement objects. The request stands until the VM has arrived.
       parameters:
         - {name: vm, in: path, required: true, schema: {type: string}}
@@ -370,7 +396,10 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/Migration"}}}
       responses:
         "200":
-          description: An agent has the change; the list away of /v1/recovery shows the progress
+          description: A stopped VM has moved. For a running one, the list away of /v1/recovery shows the progress
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmOutlook"}}}
+        "202":
+          description: A stopped VM has not moved within 20 s; the request ends after a minute
           content: {application/json: {schema: {$ref: "#/components/schemas/VmOutlook"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
@@ -520,7 +549,7 @@ paths:
         - {name: vm, in: path, required: true, schema: {type: string}}
         - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
       requestBody:
-        content: {application/json: {schema: {type: object, additionalProperties: false}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/Forgetting"}}}
       responses:
         "200":
           description: An agent has the change
@@ -916,6 +945,7 @@ paths:
       summary: One cell as server-sent events, every second
       description: The format serves the live page and may change with it. Other programs should read /v1/status.
       parameters:
+        - {name: stopped, in: query, description: Add events named stopped, schema: {type: boolean, default: false}}
         - {name: cell, in: query, description: The first cell by default, schema: {type: string}}
       responses:
         "200":
@@ -1337,7 +1367,7 @@ components:
         vm: {$ref: "#/components/schemas/VmId"}
         name: {type: string}
         host: {$ref: "#/components/schemas/HostId"}
-        state: {type: string, enum: [running, waiting, starting, migrating, blocked, held, left-alone, unknown]}
+        state: {type: string, enum: [running, waiting, starting, migrating, blocked, held, left-alone, unknown, stopped]}
         destination: {$ref: "#/components/schemas/HostId"}
         code: {type: string, description: "Of a running VM: empty, at-risk, risk-accepted or older-agent"}
         detail: {type: string}
@@ -1494,6 +1524,22 @@ components:
       additionalProperties: false
       properties:
         host: {type: string, description: "Default: the best other host. The VM's own host withdraws any request or return"}
+        from: {type: string, description: The host whose definition of a stopped VM counts}
+    VmStart:
+      type: object
+      additionalProperties: false
+      properties:
+        host: {type: string, description: "Default: the best host"}
+        from: {type: string, description: The host whose definition of a stopped VM counts}
+        force: {type: boolean, description: Start a stopped VM although its definition may be out of date}
+        wait: {type: string, default: 20s, description: "How long the answer may take, up to 5m"}
+        by: {type: string}
+        why: {type: string}
+    Forgetting:
+      type: object
+      additionalProperties: false
+      properties:
+        definition: {type: boolean, description: "Instead, take a stopped VM whose host is gone out of the catalog"}
     DrainState:
       type: object
       required: [cell, host, drained]

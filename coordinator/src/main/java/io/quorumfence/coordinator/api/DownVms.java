@@ -26,7 +26,8 @@ final class DownVms {
         if (entry == null || entry.state() == VmEntry.State.STOPPED) {
             return refusal(
                     RecoveryRefusal.NO_DEFINITION,
-                    label(vm) + " was stopped by its owner, or no agent has published its definition");
+                    label(vm) + " was stopped by its owner, or no agent has published its definition;"
+                            + " qf vm start starts a stopped VM");
         }
         if (!facts.isDown(entry)) {
             return force ? notDown(vm, "only a VM that is down can be forced to start") : Optional.empty();
@@ -40,7 +41,7 @@ final class DownVms {
     }
 
     Optional<Reply> forgetRefusal(VmId vm) {
-        VmEntry entry = planner.catalog().vm(vm).orElse(null);
+        VmEntry entry = planner.catalog().described(vm).orElse(null);
         boolean isStopped = entry != null && entry.state() == VmEntry.State.STOPPED;
         // If a suspected host turns out to live, it publishes its running VM again.
         if (facts.isListed(vm) || (entry != null && !isStopped && !facts.mayBeDown(entry))) {

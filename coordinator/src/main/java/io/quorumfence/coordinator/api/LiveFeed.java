@@ -17,6 +17,7 @@ import io.quorumfence.coordinator.store.EventLog;
 import io.quorumfence.coordinator.view.CellStatus;
 import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.Live;
+import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.ApiRefusal;
@@ -77,7 +78,7 @@ public final class LiveFeed implements GateListener {
 
     /** Adds the routes and starts to watch. */
     public void mount(Router router) {
-        router.get("/v1/live").handler(this::open);
+        router.get("/v1/live").handler(Bodies.handler(this::open));
         router.get("/v1/events").handler(this::events);
         router.get("/v1/shadow").handler(request -> HostPages.shadow(request, gate));
         Bodies.post(
@@ -126,9 +127,11 @@ public final class LiveFeed implements GateListener {
             return;
         }
         String state = state(picture);
+        List<VmCondition> stopped =
+                cell.viewers().stream().anyMatch(LiveViewer::wantsStopped) ? pictures.stopped(picture) : List.of();
         for (LiveViewer viewer : List.copyOf(cell.viewers())) {
             if (access.stillAdmits(viewer.request())) {
-                viewer.update(picture, cell.latency().newest(), state);
+                viewer.update(picture, stopped, cell.latency().newest(), state);
             } else {
                 cell.viewers().remove(viewer);
                 viewer.request().response().end();
@@ -194,7 +197,7 @@ public final class LiveFeed implements GateListener {
                 others.get().stream().map(URI::toString).toList()));
     }
 
-    private void open(RoutingContext request) {
+    private void open(RoutingContext request) throws BadBody {
         List<CellView> named = Records.named(request, gate);
         if (named.isEmpty()) {
             Reply.notFound("this coordinator has no such cell").send(request);
@@ -207,11 +210,15 @@ public final class LiveFeed implements GateListener {
                     .send(request);
             return;
         }
-        LiveViewer viewer = new LiveViewer(request);
+        LiveViewer viewer = new LiveViewer(request, InventoryApi.wantsStopped(request));
         cell.viewers().add(viewer);
         request.addEndHandler(ended -> cell.viewers().remove(viewer));
         CellPicture picture = pictures.of(view);
-        viewer.update(picture, cell.latency().all(), state(picture));
+        viewer.update(
+                picture,
+                viewer.wantsStopped() ? pictures.stopped(picture) : List.of(),
+                cell.latency().all(),
+                state(picture));
     }
 
     private void events(RoutingContext request) {

@@ -7,21 +7,26 @@ import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.model.HostId;
 import io.vertx.core.json.JsonArray;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One open event stream of {@code GET /v1/live}. Remembers what it has sent, and sends a VM list only on change. */
 final class LiveViewer {
     private static final int SKIPS_MAX = 10;
 
     private final RoutingContext request;
-    private final Map<HostId, List<VmCondition>> sent = new HashMap<>();
+    private final Map<String, List<VmCondition>> sent = new HashMap<>();
+    private final Map<String, List<VmCondition>> sentStopped = new HashMap<>();
+    private final boolean wantsStopped;
     private int skips;
 
-    LiveViewer(RoutingContext request) {
+    LiveViewer(RoutingContext request, boolean wantsStopped) {
+        this.wantsStopped = wantsStopped;
         this.request = request;
         request.response()
                 .setChunked(true)
@@ -30,12 +35,16 @@ final class LiveViewer {
                 .putHeader("X-Accel-Buffering", "no");
     }
 
+    boolean wantsStopped() {
+        return wantsStopped;
+    }
+
     RoutingContext request() {
         return request;
     }
 
     /** Nothing queues up for a reader that has stalled: it misses updates, and then loses its connection. */
-    void update(CellPicture picture, JsonArray latency, String state) {
+    void update(CellPicture picture, List<VmCondition> stopped, JsonArray latency, String state) {
         if (request.response().writeQueueFull()) {
             if (++skips > SKIPS_MAX) {
                 request.request().connection().close();
@@ -43,24 +52,38 @@ final class LiveViewer {
             return;
         }
         skips = 0;
+        sendChanges(
+                "vms", picture.vms().values(), picture.hosts().keySet().stream().map(HostId::value), sent);
+        if (wantsStopped) {
+            // The host of a stopped VM may have left the cell.
+            sendChanges(
+                    "stopped",
+                    stopped,
+                    Stream.concat(
+                            sentStopped.keySet().stream(), stopped.stream().map(VmCondition::host)),
+                    sentStopped);
+        }
+        send("latency", latency.encode());
+        send("state", state);
+    }
+
+    private void sendChanges(
+            String event, Collection<VmCondition> all, Stream<String> hosts, Map<String, List<VmCondition>> known) {
         Map<String, List<Live.Vm>> changed = new LinkedHashMap<>();
-        Map<String, List<VmCondition>> byHost =
-                picture.vms().values().stream().collect(Collectors.groupingBy(VmCondition::host));
-        for (HostId host : picture.hosts().keySet()) {
-            List<VmCondition> vms = byHost.getOrDefault(host.value(), List.of());
-            if (!vms.equals(sent.put(host, vms))) {
+        Map<String, List<VmCondition>> byHost = all.stream().collect(Collectors.groupingBy(VmCondition::host));
+        for (String host : hosts.distinct().toList()) {
+            List<VmCondition> vms = byHost.getOrDefault(host, List.of());
+            if (!vms.equals(known.put(host, vms))) {
                 changed.put(
-                        host.value(),
+                        host,
                         vms.stream()
                                 .map(vm -> new Live.Vm(vm.vm(), vm.name(), vm.state(), vm))
                                 .toList());
             }
         }
         if (!changed.isEmpty()) {
-            send("vms", ApiJson.text(changed));
+            send(event, ApiJson.text(changed));
         }
-        send("latency", latency.encode());
-        send("state", state);
     }
 
     private void send(String event, String json) {

@@ -31,13 +31,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The routes of automatic recovery. Belongs to the gate's loop. */
 public final class RecoveryApi {
+    private static final int NEW_VM_LOOKS = 10;
+    private static final long LOOK_MS = 250;
+
     private final GateLoop gate;
     private final Map<CellId, RecoveryLoop> loops;
 
-    record ForgetBody() {}
+    record ForgetBody(@Nullable Boolean definition) {}
 
     record ReturnBody() {}
 
@@ -56,7 +60,7 @@ public final class RecoveryApi {
         Bodies.post(router, "/v1/hosts/:host/drain", OneHost.endpoint(gate, (call, one) -> drain(call, one, true)));
         Bodies.post(router, "/v1/hosts/:host/resume", OneHost.endpoint(gate, (call, one) -> drain(call, one, false)));
         Bodies.post(router, "/v1/hosts/:host/return", OneHost.endpoint(gate, this::returnVms));
-        Bodies.post(router, "/v1/vms/:vm/migrate", inCell(this::migrate));
+        Bodies.post(router, "/v1/vms/:vm/migrate", onceKnown(this::migrate, NEW_VM_LOOKS));
         router.get("/v1/vms/:vm/policy")
                 .handler(Bodies.handler(inCell((request, view, loop) ->
                         Reply.json(200, policy(vm(request, loop), loop)).send(request))));
@@ -69,6 +73,11 @@ public final class RecoveryApi {
                 router,
                 "/v1/vms/:vm/balance",
                 inCell((request, view, loop) -> balance.move(request, view, loop, vm(request, loop))));
+        Bodies.post(
+                router,
+                "/v1/vms/:vm/start",
+                onceKnown(
+                        (request, view, loop) -> inventory(request, view, loop).start(), NEW_VM_LOOKS));
         StopApi stops = new StopApi(gate);
         Bodies.post(
                 router,
@@ -81,6 +90,35 @@ public final class RecoveryApi {
         router.get("/v1/shutdown").handler(Bodies.handler(inAnyState(stops::showCell)));
         Bodies.post(router, "/v1/shutdown", inAnyState(stops::shutDownCell));
         Bodies.post(router, "/v1/shutdown/cancel", inAnyState(stops::cancel));
+    }
+
+    /** A script may name a VM a moment after {@code virsh define}, before the catalog has it. */
+    private Bodies.Endpoint onceKnown(Action action, int looks) {
+        return inCell((request, view, loop) -> {
+            if (looks == 0 || isPublished(request, loop)) {
+                action.run(request, view, loop);
+            } else {
+                request.vertx()
+                        .setTimer(
+                                LOOK_MS,
+                                id -> Bodies.handler(onceKnown(action, looks - 1))
+                                        .handle(request));
+            }
+        });
+    }
+
+    private boolean isPublished(RoutingContext request, RecoveryLoop loop) {
+        Catalog catalog = loop.planner().catalog();
+        try {
+            VmId vm = vm(request, loop);
+            return !catalog.isStopped(vm) || !catalog.latestCopies(vm).isEmpty();
+        } catch (BadBody unknown) {
+            return false;
+        }
+    }
+
+    private InventoryApi inventory(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
+        return new InventoryApi(gate, request, view, loop, vm(request, loop));
     }
 
     private Bodies.Endpoint inCell(Action action) {
@@ -191,7 +229,15 @@ public final class RecoveryApi {
     }
 
     private void migrate(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
-        String named = Bodies.read(request, Requests.Migration.class).host();
+        Requests.Migration body = Bodies.read(request, Requests.Migration.class);
+        if (!loop.planner().catalog().latestCopies(vm(request, loop)).isEmpty()) {
+            inventory(request, view, loop).move(body);
+            return;
+        }
+        if (body.from() != null) {
+            throw new BadBody("from applies only to a stopped VM");
+        }
+        String named = body.host();
         Optional<HostId> wanted = named == null
                 ? Optional.empty()
                 : Optional.of(Names.of(request, gate).host("host", named));
@@ -203,7 +249,7 @@ public final class RecoveryApi {
             return;
         }
         if (entry == null || entry.state() == VmEntry.State.STOPPED) {
-            notMigrated("it does not run, or its agent has not published it yet")
+            notMigrated("it does not run, and no agent has published its definition")
                     .send(request);
             return;
         }
@@ -251,7 +297,10 @@ public final class RecoveryApi {
     }
 
     private void forget(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
-        Bodies.read(request, ForgetBody.class);
+        if (Boolean.TRUE.equals(Bodies.read(request, ForgetBody.class).definition())) {
+            inventory(request, view, loop).discard();
+            return;
+        }
         VmId vm = vm(request, loop);
         down(view, loop)
                 .forgetRefusal(vm)
@@ -269,6 +318,9 @@ public final class RecoveryApi {
         String text = request.pathParam("vm");
         Catalog catalog = loop.planner().catalog();
         List<VmId> named = named(catalog.wanted(), text);
+        if (named.isEmpty()) {
+            named = catalog.stoppedNamed(text);
+        }
         if (named.isEmpty() || VmUuid.parse(text).isPresent()) {
             try {
                 return Names.of(request, gate).vm("vm", text);
@@ -294,7 +346,7 @@ public final class RecoveryApi {
 
     private static Receipts.VmWithPolicy policy(VmId vm, RecoveryLoop loop) {
         Catalog catalog = loop.planner().catalog();
-        VmPolicy policy = catalog.vm(vm).map(catalog::policy).orElseGet(() -> catalog.setByOperators(vm));
+        VmPolicy policy = catalog.described(vm).map(catalog::policy).orElseGet(() -> catalog.setByOperators(vm));
         return new Receipts.VmWithPolicy(vm.toString(), PlannedVms.policy(policy, catalog));
     }
 

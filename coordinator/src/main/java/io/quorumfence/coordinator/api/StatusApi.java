@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.VmUuid;
 import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.core.condition.StoppedConditions;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.live.VmStories;
@@ -12,6 +13,7 @@ import io.quorumfence.coordinator.store.EventLog;
 import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.Health;
 import io.quorumfence.coordinator.view.Status;
+import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmListing;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
@@ -46,7 +48,10 @@ public final class StatusApi {
     /** After {@link GateApi}, whose {@code /v1/vms/classes} is no VM. */
     public void mount(Router router) {
         router.get("/v1/status").handler(inCells(this::status));
-        router.get("/v1/vms").handler(inCells(StatusApi::vms));
+        router.get("/v1/vms").handler(Bodies.handler(call -> {
+            boolean withStopped = InventoryApi.wantsStopped(call);
+            inCells((request, cells) -> vms(request, cells, withStopped)).handle(call);
+        }));
         router.get("/v1/vms/:vm").handler(inCells(this::story));
     }
 
@@ -79,10 +84,14 @@ public final class StatusApi {
                 .orElse(Health.HEALTHY);
     }
 
-    private static void vms(RoutingContext request, List<CellPicture> cells) {
+    private void vms(RoutingContext request, List<CellPicture> cells, boolean withStopped) {
         List<VmListing.CellVms> vms = cells.stream()
                 .map(cell -> new VmListing.CellVms(
-                        cell.status().cell(), List.copyOf(cell.vms().values())))
+                        cell.status().cell(),
+                        Stream.concat(
+                                        cell.vms().values().stream(),
+                                        withStopped ? pictures.stopped(cell).stream() : Stream.empty())
+                                .toList()))
                 .toList();
         Reply.json(200, new VmListing(vms)).send(request);
     }
@@ -103,9 +112,12 @@ public final class StatusApi {
                             .thenComparing(one -> one.names().of(vm).isPresent()))
                     .orElseThrow();
             Optional<VmEntry> entry = catalog(cell).flatMap(catalog -> catalog.vm(vm));
+            Optional<VmCondition> stopped =
+                    pictures.planner(cell.view().state().cell()).flatMap(planner -> StoppedConditions.of(planner, vm));
             events(cell.status().cell(), vm)
-                    .map(events -> VmStories.of(vm, cell, entry, events, ""))
-                    .otherwise(why -> VmStories.of(vm, cell, entry, List.of(), "the history's disk does not answer"))
+                    .map(events -> VmStories.of(vm, cell, entry, stopped, events, ""))
+                    .otherwise(why ->
+                            VmStories.of(vm, cell, entry, stopped, List.of(), "the history's disk does not answer"))
                     .onSuccess(story -> story.map(told -> Reply.json(200, told))
                             .orElseGet(() -> unknown(text))
                             .send(request))
@@ -116,6 +128,12 @@ public final class StatusApi {
     /** A stopped VM's name counts only if no other VM has it. */
     private List<VmId> named(String name, List<CellPicture> cells) {
         List<VmId> present = withName(name, cells, cell -> cell.vms().keySet().stream());
+        if (present.isEmpty()) {
+            present = cells.stream()
+                    .flatMap(cell -> catalog(cell).stream())
+                    .flatMap(catalog -> catalog.stoppedNamed(name).stream())
+                    .toList();
+        }
         return !present.isEmpty()
                 ? present
                 : withName(

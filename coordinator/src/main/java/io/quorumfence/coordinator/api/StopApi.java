@@ -50,7 +50,7 @@ final class StopApi {
 
     private static void stop(RoutingContext request, CellView view, RecoveryLoop loop, VmId vm, long deadlineMs) {
         CellFacts facts = CellFacts.of(view).orElseThrow();
-        VmEntry entry = loop.planner().catalog().vm(vm).orElse(null);
+        VmEntry entry = loop.planner().catalog().described(vm).orElse(null);
         if (entry == null) {
             notStopped("no agent has published this VM").send(request);
             return;
@@ -59,7 +59,9 @@ final class StopApi {
                 200,
                 new Stopping.VmStop(
                         vm.toString(), entry.profile().name(), entry.at().host().value(), state));
-        Optional<String> objection = objection(entry, facts, loop.planner());
+        Optional<String> objection = loop.planner().requests().withdrawStart(vm)
+                ? objection(entry, facts, loop.planner())
+                : Optional.of("it is just starting; try again in a moment");
         Future<Reply> reply;
         if (objection.isPresent()) {
             reply = Future.succeededFuture(notStopped(objection.get()));

@@ -21,8 +21,8 @@ final class CellPages {
     }
 
     /** The conditions of all VMs; none from a coordinator of an earlier release. */
-    static List<VmListing.CellVms> conditions(CoordinatorClient client) {
-        CoordinatorClient.Answer answer = client.look("/v1/vms");
+    static List<VmListing.CellVms> conditions(CoordinatorClient client, boolean withStopped) {
+        CoordinatorClient.Answer answer = client.look(withStopped ? "/v1/vms?stopped=true" : "/v1/vms");
         if (answer.status() != 200 && answer.status() != 404) {
             throw CoordinatorClient.fault(answer);
         }

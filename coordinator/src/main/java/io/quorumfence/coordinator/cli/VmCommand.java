@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             VmCommand.ListClasses.class,
             VmCommand.SetClass.class,
+            VmStartCommand.class,
             VmStopCommands.ShutDown.class,
             VmStopCommands.Destroy.class,
             VmRecoveryCommands.Migrate.class,
@@ -60,7 +61,7 @@ final class VmCommand {
         public void run() {
             Qf qf = parent.qf;
             if (all) {
-                VmsCommand.print(qf, cell);
+                VmsCommand.print(qf, cell, !qf.wantsJson());
                 return;
             }
             Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell), ClassList.class);

@@ -9,6 +9,8 @@ import io.quorumfence.coordinator.view.Host;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmListing;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +35,7 @@ record VmInventory(List<Row> vms, List<String> incomplete) {
     /**
      * Name and host are empty where they are not known.
      *
-     * @param state libvirt's word, {@code last-seen} or {@code unlisted}
+     * @param state libvirt's word, {@code last-seen}, {@code stopped} or {@code unlisted}
      * @param condition null on a migration's destination, and from a coordinator of an earlier release
      */
     record Row(
@@ -92,7 +95,7 @@ record VmInventory(List<Row> vms, List<String> incomplete) {
                 Map<String, String> names = Objects.requireNonNullElse(host.lastVmNames(), Map.of());
                 host.seenBy().stream()
                         .flatMap(seen -> seen.vms().stream())
-                        .filter(vm -> !present.contains(vm))
+                        .filter(vm -> !present.contains(vm) && !isStopped(conditions.get(vm)))
                         .forEach(vm -> maker.add(vm, names.getOrDefault(vm, ""), host.host(), LAST_SEEN));
             }
         }
@@ -105,9 +108,13 @@ record VmInventory(List<Row> vms, List<String> incomplete) {
                     vm,
                     condition == null ? "" : condition.name(),
                     condition == null ? "" : condition.host(),
-                    "unlisted");
+                    isStopped(condition) ? VmState.STOPPED.word() : "unlisted");
         }
         return rows;
+    }
+
+    private static boolean isStopped(@Nullable VmCondition vm) {
+        return vm != null && vm.state() == VmState.STOPPED;
     }
 
     private interface RowMaker {
@@ -138,6 +145,10 @@ record VmInventory(List<Row> vms, List<String> incomplete) {
                     row.vmClass);
         }
         List<String> lines = new ArrayList<>(vms.isEmpty() ? List.of("no host lists a VM") : table.lines());
+        vms.stream()
+                .flatMap(row -> Stream.ofNullable(row.condition()))
+                .filter(vm -> RecoveryRefusal.DEFINITIONS_DIFFER.is(vm.code()))
+                .forEach(vm -> lines.add("! " + vm.name() + ": " + vm.reason() + " " + vm.nextStep()));
         incomplete.stream()
                 .filter(host -> !fenced.contains(host))
                 .forEach(host -> lines.add("! host " + host + " has not reported a complete list of its VMs"));

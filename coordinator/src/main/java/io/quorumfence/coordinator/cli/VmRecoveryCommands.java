@@ -5,9 +5,11 @@ import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.wire.api.PolicyField;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +36,10 @@ final class VmRecoveryCommands {
 
         @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
         private @Nullable String cell;
+
+        String name() {
+            return name;
+        }
 
         String path(String below) {
             return "/v1/vms/" + Text.encoded(name) + below + Text.inCell(cell);
@@ -98,7 +104,8 @@ final class VmRecoveryCommands {
 
     @Command(
             name = "migrate",
-            description = "Live-migrates a VM, with the checks of placement. It then returns to no earlier host."
+            description = "Live-migrates a VM, or moves a stopped one, with the checks of placement."
+                    + " It then returns to no earlier host."
                     + " Exit code 3 if it cannot move, 4 if it is still moving.")
     static final class Migrate implements Callable<Integer> {
         @Spec
@@ -116,6 +123,12 @@ final class VmRecoveryCommands {
                 description = "default: the best other host; its own host keeps it there")
         private @Nullable String host;
 
+        @Option(
+                names = "--from",
+                paramLabel = "HOST",
+                description = "whose definition, if those of a stopped VM differ")
+        private @Nullable String from;
+
         @Mixin
         private MoveWait wait = new MoveWait();
 
@@ -123,7 +136,13 @@ final class VmRecoveryCommands {
         public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
             long endNs = wait.endNs();
-            PlannedVm plan = request(qf, host);
+            CoordinatorClient.Answer answer = qf.client()
+                    .post(vm.path("/migrate"), ApiJson.object(new Requests.Migration(host, from)), Duration.ZERO);
+            if (answer.status() != 200 || answer.text("state").equals(VmState.STOPPED.word())) {
+                return VmStartCommand.print(
+                        qf, answer, vm.name, "MIGRATED: VM %s is on %s, and stays off", "MIGRATING");
+            }
+            PlannedVm plan = Received.of(answer.body(), PlannedVm.class).value();
             List<PlannedVm> partners = partners(qf, plan);
             MoveWait.Result result = MoveWait.await(
                     qf,
@@ -250,11 +269,24 @@ final class VmRecoveryCommands {
         @SuppressWarnings("NullAway.Init")
         private NamedVm vm;
 
+        @Option(
+                names = "--definition",
+                description = "instead, take a stopped VM whose host is gone out of the catalog")
+        private boolean definition;
+
         @Override
         public void run() {
             Qf qf = RecoveryScreens.root(spec);
-            Received.change(qf, vm.path("/forget"), new JsonObject(), Receipts.VmWithPolicy.class, "")
-                    .print(qf, List.of("VM " + vm.name + " is forgotten, and stays off until its owner starts it"));
+            String done = definition
+                    ? " has left the catalog; its disks stay"
+                    : " is forgotten, and stays off until its owner starts it";
+            Received.change(
+                            qf,
+                            vm.path("/forget"),
+                            definition ? JsonObject.of("definition", true) : new JsonObject(),
+                            Receipts.VmWithPolicy.class,
+                            "")
+                    .print(qf, List.of("VM " + vm.name + done));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.view.Host;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.Hosts;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +25,22 @@ final class VmsCommand implements Runnable {
     @Option(names = "--cell", paramLabel = "CELL", description = "only this cell")
     private @Nullable String cell;
 
+    @Option(
+            names = "--stopped",
+            negatable = true,
+            description = "also the VMs that are shut off; default: in the table, but not in JSON")
+    private @Nullable Boolean stopped;
+
     @Override
     public void run() {
-        print(RecoveryScreens.root(spec), cell);
+        Qf qf = RecoveryScreens.root(spec);
+        print(qf, cell, Objects.requireNonNullElse(stopped, !qf.wantsJson()));
     }
 
-    static void print(Qf qf, @Nullable String cell) {
+    static void print(Qf qf, @Nullable String cell, boolean withStopped) {
         Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell), ClassList.class);
         List<Hosts.CellHosts> cells = CellPages.cells(qf.client(), cell);
-        VmInventory vms = VmInventory.of(cells, classes.value(), CellPages.conditions(qf.client()));
+        VmInventory vms = VmInventory.of(cells, classes.value(), CellPages.conditions(qf.client(), withStopped));
         Set<String> fenced = cells.stream()
                 .flatMap(one -> one.hosts().stream())
                 .filter(host -> host.condition() != null && host.condition().state() == HostState.FENCED)

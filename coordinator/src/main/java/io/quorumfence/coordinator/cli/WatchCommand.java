@@ -76,7 +76,7 @@ final class WatchCommand implements Callable<Integer> {
 
     private void poll(CoordinatorClient client) {
         List<Hosts.CellHosts> cells = CellPages.cells(client, cell);
-        List<VmListing.CellVms> vms = CellPages.conditions(client);
+        List<VmListing.CellVms> vms = CellPages.conditions(client, false);
         if (lost) {
             print("The coordinator answers again.");
             lost = false;

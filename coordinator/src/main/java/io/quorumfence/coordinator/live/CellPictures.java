@@ -5,11 +5,13 @@ import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.core.condition.StoppedConditions;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.message.VmNames;
 import java.util.HashMap;
@@ -80,6 +82,13 @@ public final class CellPictures {
     /** At most a second old while the live feed runs. Any thread, but not its {@link CellPicture#view}. */
     public Optional<CellPicture> latest(CellId cell) {
         return Optional.ofNullable(latest.get(cell));
+    }
+
+    /** The defined VMs that the picture leaves out because they are stopped. */
+    public List<VmCondition> stopped(CellPicture picture) {
+        return planner(picture.view().state().cell())
+                .map(planner -> StoppedConditions.all(planner, picture))
+                .orElse(List.of());
     }
 
     public Risks risks(CellId cell) {

@@ -47,28 +47,41 @@ public final class VmStories {
      */
     public static Optional<VmStory> of(
             VmId vm, CellPicture picture, Optional<VmEntry> entry, List<Event> events, String historyTrouble) {
-        return condition(vm, picture, entry, events).map(condition -> {
-            HostCondition host = picture.hosts().get(new HostId(condition.host()));
-            return new VmStory(
-                    picture.status().cell(),
-                    headline(condition),
-                    condition,
-                    host,
-                    vmClass(vm, picture.view()),
-                    entry.stream()
-                            .flatMap(known -> known.failures().stream())
-                            .map(failure -> new VmStory.FailedStart(
-                                    failure.host().value(),
-                                    failure.kind()
-                                            .name()
-                                            .toLowerCase(Locale.ROOT)
-                                            .replace('_', '-'),
-                                    failure.count(),
-                                    failure.reason()))
-                            .toList(),
-                    steps(condition, events, picture.names()),
-                    historyTrouble);
-        });
+        return of(vm, picture, entry, Optional.empty(), events, historyTrouble);
+    }
+
+    /** The same for a VM that the catalog may have as stopped. */
+    public static Optional<VmStory> of(
+            VmId vm,
+            CellPicture picture,
+            Optional<VmEntry> entry,
+            Optional<VmCondition> stopped,
+            List<Event> events,
+            String historyTrouble) {
+        return stopped.filter(any -> !picture.vms().containsKey(vm))
+                .or(() -> condition(vm, picture, entry, events))
+                .map(condition -> {
+                    HostCondition host = picture.hosts().get(new HostId(condition.host()));
+                    return new VmStory(
+                            picture.status().cell(),
+                            headline(condition),
+                            condition,
+                            host,
+                            vmClass(vm, picture.view()),
+                            entry.stream()
+                                    .flatMap(known -> known.failures().stream())
+                                    .map(failure -> new VmStory.FailedStart(
+                                            failure.host().value(),
+                                            failure.kind()
+                                                    .name()
+                                                    .toLowerCase(Locale.ROOT)
+                                                    .replace('_', '-'),
+                                            failure.count(),
+                                            failure.reason()))
+                                    .toList(),
+                            steps(condition, events, picture.names()),
+                            historyTrouble);
+                });
     }
 
     private static Optional<VmCondition> condition(

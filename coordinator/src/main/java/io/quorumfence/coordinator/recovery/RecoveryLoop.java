@@ -12,6 +12,7 @@ import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -20,6 +21,7 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
@@ -136,6 +138,25 @@ public final class RecoveryLoop implements GateListener {
 
     public Future<Receipt> shutDownCell(HostId agent, StopCalls.CellOrder order) {
         return call(agent, StopCalls.CELL, order, Receipt.class);
+    }
+
+    /** Begins to start a VM or to move a stopped one, unless it has an open request. */
+    public VmRequest ask(VmRequest.Wish wish) {
+        stepSoon();
+        return planner.requests().ask(wish, gate.nowNs());
+    }
+
+    /** Takes a stopped VM out of the catalog. One agent is enough. */
+    public Future<?> discard(VmId vm) {
+        RecoveryCalls.Run run = new RecoveryCalls.Run(vm, planner.catalog().lastRun(vm));
+        Future<Receipt> done = Future.failedFuture(ONLY_OLDER);
+        for (HostId host : planner.reporting()) {
+            done = done.recover(cause -> call(host, InventoryCalls.DISCARD, run, Receipt.class)
+                    .compose(receipt -> receipt.accepted()
+                            ? Future.succeededFuture(receipt)
+                            : Future.failedFuture(receipt.detail())));
+        }
+        return done;
     }
 
     private RecoveryCalls.Run latestRun(VmId vm) {
@@ -327,6 +348,9 @@ public final class RecoveryLoop implements GateListener {
         }
         if (command instanceof RecoveryCommand.ShutDownCell relayed) {
             return shutDownCell(relayed.agent(), relayed.order());
+        }
+        if (command instanceof RecoveryCommand.Inquire ask) {
+            return call(ask.agent(), InventoryCalls.INQUIRE, ask.inquiry(), Receipt.class);
         }
         if (command instanceof RecoveryCommand.ResetGuest reset) {
             return call(reset.agent(), RecoveryCalls.RESET, reset.run(), Receipt.class);

@@ -117,7 +117,20 @@ public final class Requests {
     }
 
     @JsonInclude(NON_NULL)
-    public record Migration(@Nullable String host) {}
+    public record Migration(@Nullable String host, @Nullable String from) {
+        public Migration(@Nullable String host) {
+            this(host, null);
+        }
+    }
+
+    @JsonInclude(NON_NULL)
+    public record VmStart(
+            @Nullable String host,
+            @Nullable String from,
+            @Nullable Boolean force,
+            @JsonProperty("wait") @Nullable String waitFor,
+            @Nullable String by,
+            @Nullable String why) {}
 
     @JsonInclude(NON_NULL)
     public record Retry(@Nullable Boolean force) {}

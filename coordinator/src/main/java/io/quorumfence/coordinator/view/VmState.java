@@ -14,6 +14,6 @@ public enum VmState implements Word {
     RESTARTING,
     /** It has stopped, and stays down until something changes or an operator acts. */
     DOWN,
-    /** Its owner stopped it, or no host lists it any more. Only {@link VmStory} shows such a VM. */
+    /** Its owner stopped it, or no host lists it any more. Lists have such a VM only on request. */
     STOPPED
 }

@@ -1,7 +1,9 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.world.VmChange.Kind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,11 +12,17 @@ final class DefinitionWatch {
     private final SimCell cell;
     private final SimRecovery recovery;
     private final VmHistory history;
+    private final List<VmRequest> requests = new ArrayList<>();
 
     DefinitionWatch(SimCell cell, SimRecovery recovery) {
         this.cell = cell;
         this.recovery = recovery;
         history = recovery.history;
+    }
+
+    /** While a request to start a VM is open, its owner's last stop does not count. An undefine or an edit still does. */
+    void requested(VmRequest request) {
+        requests.add(request);
     }
 
     /** Recovery hands the VM to libvirt. */
@@ -23,7 +31,16 @@ final class DefinitionWatch {
         if (!spec.disk().isOn(on) || recovery.domains(on).otherExportNs <= cell.time.nowNs()) {
             cell.oracle.broken("DISK", start + ", which has another file of that name");
         }
-        List<VmChange> later = after(spec);
+        boolean isRequested = requests.stream()
+                .anyMatch(one -> one.wish().starts()
+                        && one.wish().vm().equals(spec.vm())
+                        && one.outcome().isEmpty());
+        if (!isRequested && history.of(spec.vm()).isEmpty()) {
+            cell.oracle.broken("OWNER", start + ", which has never run");
+        }
+        List<VmChange> later = after(spec).stream()
+                .filter(change -> !isRequested || change.kind != Kind.STOP)
+                .toList();
         Optional<VmChange> newest = later.stream().reduce((older, newer) -> newer);
         if (newest.filter(change -> isBelow(spec.disk(), change.spec)).isPresent()) {
             cell.oracle.broken("DISK", start + ", which is a backing file since " + later.get(0));

@@ -126,6 +126,14 @@ public final class SimOwners {
         }
     }
 
+    /** Defines a VM that has never run, on a new disk. */
+    public VmSpec define(SimHost host, VmId vm) {
+        VmSpec spec = images.write(vm, images.create(SimImages.SHARED), true);
+        recovery.domains(host).stored.put(vm, spec);
+        recovery.domains(host).changed();
+        return spec;
+    }
+
     /** Deletes a VM that is down, on the host that had it last. Returns whether it did. */
     public boolean undefine(VmId vm) {
         VmChange last = latest(vm).orElse(null);

@@ -9,6 +9,7 @@ import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
@@ -70,6 +71,13 @@ public final class SimPlanner {
     /** For reading only. */
     public Planner planner() {
         return planner;
+    }
+
+    /** As {@code qf vm start}, or {@code qf vm migrate} for a stopped VM. */
+    public VmRequest ask(VmRequest.Wish wish) {
+        VmRequest request = planner.requests().ask(wish, gate.nowNs());
+        recovery.watch.requested(request);
+        return request;
     }
 
     /** As {@code qf host drain}. */
@@ -207,6 +215,11 @@ public final class SimPlanner {
             send(guest.order());
         } else if (command instanceof RecoveryCommand.ShutDownCell relayed) {
             send(relayed.agent(), relayed.order());
+        } else if (command instanceof RecoveryCommand.Inquire ask) {
+            tell(ask.agent(), agent -> {
+                agent.core.inquiries().ask(ask.inquiry(), agent.host.nowNs());
+                recovery.agent(agent.host).scanSoon();
+            });
         } else if (command instanceof RecoveryCommand.ResetGuest reset) {
             call(reset.agent(), agent -> agent.health.reset(reset.run()), accepted -> {});
         } else if (command instanceof RecoveryCommand.DropPermit drop) {

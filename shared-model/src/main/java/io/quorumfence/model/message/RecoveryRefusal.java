@@ -130,6 +130,15 @@ public enum RecoveryRefusal implements RefusalCode {
             "migration-too-long",
             "The VM's migration cannot finish before its host shuts down, so the VM shuts down with the host.",
             "Next time, use qf cell reboot HOST or qf host drain HOST, which have no such limit."),
+    STARTING("starting", "An operator's start of the stopped VM is under way.", "No action is needed."),
+    NOT_STARTED(
+            "not-started",
+            "The VM was not started, and the request has ended.",
+            "Remove the cause, and start it again."),
+    DEFINITIONS_DIFFER(
+            "definitions-differ",
+            "Hosts have differing definitions of the stopped VM, and none is known to be the latest.",
+            "Compare them with qf vm dumpxml VM --from HOST. Then give --from HOST to qf vm start or qf vm migrate."),
     NOT_STOPPED(
             "not-stopped", "The VM cannot be stopped now.", "Remove the cause that the detail names, and try again."),
     GUEST_STOPPING(

@@ -259,7 +259,7 @@ public final class CellConditions {
     public static VmNames names(CellState cell, Optional<Planner> recovery) {
         VmNames listed = VmRefs.listed(cell);
         return vm -> listed.of(vm)
-                .or(() -> recovery.flatMap(planner -> planner.catalog().vm(vm))
+                .or(() -> recovery.flatMap(planner -> planner.catalog().described(vm))
                         .map(entry -> entry.profile().name()));
     }
 

@@ -41,6 +41,10 @@ record Demand(
         return new Demand(entry, move, among.and(hosts), isOwn, refusals, kept);
     }
 
+    Demand withinCommitLimit() {
+        return new Demand(entry, move, among, host -> false, refusals, kept);
+    }
+
     Demand backTo(HostId home) {
         return new Demand(entry, move, home::equals, home::equals, refusals, kept);
     }

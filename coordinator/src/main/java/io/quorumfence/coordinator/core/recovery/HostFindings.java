@@ -142,6 +142,10 @@ final class HostFindings {
         return Optional.ofNullable(obstacles.get(entry.vm()));
     }
 
+    boolean isChecking(VmEntry entry) {
+        return has(entry, flaw -> flaw == Part.Flaw.UNCHECKED);
+    }
+
     boolean isSlowFor(VmEntry entry) {
         return has(entry, flaw -> flaw == Part.Flaw.SLOW);
     }

@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -41,8 +42,7 @@ final class Launches {
     void step(Pass pass, List<PermitView> permits, Consumer<PermitView> dropped) {
         Set<Long> granted = new HashSet<>();
         for (PermitView permit : permits) {
-            Optional<VmEntry> down = pass.catalog
-                    .vm(permit.vm())
+            Optional<VmEntry> down = pass.toStart(permit.vm())
                     .filter(pass.facts::isDown)
                     .filter(entry -> pass.exclusion(entry).isEmpty());
             if (awaitsOrder(permit, down)) {
@@ -91,8 +91,11 @@ final class Launches {
             repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
         } else if (down.isPresent() && pass.placer.mayStart(down.get(), destination)) {
             Long edit = pass.isOlder(destination) ? null : neededEdit(pass, down.get());
+            InventoryCalls.Source source = Optional.ofNullable(pass.requested.get(permit.vm()))
+                    .flatMap(start -> start.order(permit.id(), pass.nowNs))
+                    .orElse(null);
             pass.commands.add(new RecoveryCommand.StartVm(
-                    destination, new RecoveryCalls.Start(permit.vm(), down.get().run(), permit.id(), edit)));
+                    destination, new RecoveryCalls.Start(permit.vm(), down.get().run(), permit.id(), edit, source)));
             repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
         }
     }

@@ -51,6 +51,9 @@ final class Pass {
     /** The VMs that stay down for now, as {@link PlannedWaits} has decided. */
     final Map<VmId, VmOutlook> parked = new HashMap<>();
 
+    /** The VMs that an operator wants started now. */
+    final Map<VmId, RequestedStart> requested = new LinkedHashMap<>();
+
     private final Confirmations confirmations;
     private final Holds holds;
 
@@ -179,9 +182,23 @@ final class Pass {
                 .findFirst();
     }
 
+    /** The entry from which the VM starts if it is down. In mode manual, only an operator's request gives one. */
+    Optional<VmEntry> toStart(VmId vm) {
+        return Optional.ofNullable(requested.get(vm))
+                .map(RequestedStart::entry)
+                .or(() -> catalog.vm(vm).filter(any -> settings.mode() == RecoverySettings.Mode.RESTART));
+    }
+
+    /** Its request has judged its definition, which the catalog's entry does not describe. */
+    boolean isStoppedAndRequested(VmEntry entry) {
+        return requested.containsKey(entry.vm()) && requested.get(entry.vm()).isOfStoppedVm();
+    }
+
     boolean isLeftAlone(VmEntry entry) {
         return facts.ignored().contains(entry.vm())
-                || (!catalog.policy(entry).restartOrDefault() && !PlannedStop.owesStart(entry));
+                || (!catalog.policy(entry).restartOrDefault()
+                        && !PlannedStop.owesStart(entry)
+                        && !requested.containsKey(entry.vm()));
     }
 
     /** Whether the cell survives a failure only if this VM comes back. */
@@ -203,7 +220,7 @@ final class Pass {
             return Optional.of(VmOutlook.of(
                     entry, Phase.LEFT_ALONE, RecoveryRefusal.RESTART_OFF.code(), "its policy turns restarts off"));
         }
-        Optional<Machine.Hold> hold = holds.of(entry);
+        Optional<Machine.Hold> hold = isStoppedAndRequested(entry) ? Optional.empty() : holds.of(entry);
         if (hold.isPresent()) {
             return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), holds.explained(hold.get(), entry)));
         }

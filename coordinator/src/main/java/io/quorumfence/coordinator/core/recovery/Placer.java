@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -34,6 +35,7 @@ final class Placer {
     private final Map<VmId, Traits> traits = new HashMap<>();
     private final Map<VmId, HostId> placed = new HashMap<>();
     private final Map<VmId, List<Demand>> unplaced = new HashMap<>();
+    private final Map<VmId, Function<HostId, Optional<String>>> restrictions = new HashMap<>();
     private final List<HostId> available;
 
     /** What is the same for a start of the VM on any host. */
@@ -89,6 +91,11 @@ final class Placer {
 
     Map<VmId, HostId> placed() {
         return placed;
+    }
+
+    /** Keeps the VM off each host for which the function completes "the host ...". */
+    void restrict(VmId vm, Function<HostId, Optional<String>> objection) {
+        restrictions.put(vm, objection);
     }
 
     /** The hosts that take VMs. */
@@ -250,7 +257,7 @@ final class Placer {
         return cell.memory(entry.at().host()).bySize(cell.need(entry, Kind.START));
     }
 
-    private Optional<String> unavailable(HostId host) {
+    Optional<String> unavailable(HostId host) {
         if (facts.removed().contains(host)) {
             return Optional.of("has left the cell");
         }
@@ -281,7 +288,9 @@ final class Placer {
         if (tie(entry, move).isPresent() && !host.equals(entry.home())) {
             return Optional.of("is not its own host");
         }
-        return givenUp(entry, move, host).map(VmFailure::reason);
+        return givenUp(entry, move, host)
+                .map(VmFailure::reason)
+                .or(() -> Optional.ofNullable(restrictions.get(entry.vm())).flatMap(more -> more.apply(host)));
     }
 
     /** A migration leaves no definition behind, and libvirt judges the disks of an older agent's VM. */

@@ -37,6 +37,7 @@ public final class Planner {
     private final RecoverySettings settings;
     private final Catalog catalog = new Catalog();
     private final Restarts restarts;
+    private final VmRequests requests;
     private final Drains drains = new Drains();
     private final Returns returns = new Returns(drains);
     private final Shutdowns shutdowns = new Shutdowns();
@@ -63,6 +64,7 @@ public final class Planner {
     public Planner(CellId cell, RecoverySettings settings, String process, boolean namesSiblings) {
         this.settings = settings;
         restarts = new Restarts(cell, process, namesSiblings);
+        requests = new VmRequests(process);
     }
 
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
@@ -72,6 +74,7 @@ public final class Planner {
         reports.put(host, new Heard(new HostFindings(host, report), nowNs));
         stops.reported(host, report.stops(), nowNs);
         confirmations.note(host, report.feed().changes());
+        requests.reported(host, report.feed().changes());
         report.feed().changes().drains().stream()
                 .filter(drain -> drain.host().equals(host))
                 .forEach(drain -> ownDrains.put(host, drain));
@@ -122,8 +125,10 @@ public final class Planner {
         shutdowns.observe(pass);
         stops.step(pass);
         drains.reserve(pass);
+        requests.prepare(pass, stops.isCellShuttingDown());
+        restarts.step(pass, verdicts);
+        requests.conclude(pass);
         if (settings.mode() == RecoverySettings.Mode.RESTART) {
-            restarts.step(pass, verdicts);
             facts.having(CellFacts.Health.GONE).forEach(pass::showUnknown);
         }
         returns.step(pass);
@@ -223,6 +228,10 @@ public final class Planner {
     /** The VMs that are away from a host, as of the latest step. */
     public List<ReturnOutlook> returns() {
         return returns.outlooks();
+    }
+
+    public VmRequests requests() {
+        return requests;
     }
 
     public Stops stops() {

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.StopCalls;
 
@@ -36,4 +37,7 @@ public sealed interface RecoveryCommand {
 
     /** Tell the host that no more VMs will leave before its shutdown. */
     record ProceedWithShutdown(HostId agent, RecoveryCalls.Shutdown reported) implements RecoveryCommand {}
+
+    /** Tell the agent that an operator still asks for this VM. */
+    record Inquire(HostId agent, InventoryCalls.Inquiry inquiry) implements RecoveryCommand {}
 }

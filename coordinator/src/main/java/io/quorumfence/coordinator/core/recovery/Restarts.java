@@ -79,7 +79,13 @@ final class Restarts {
                         .ifPresent(attempt -> attempt.refusedBy(permit.destination())));
         List<VmEntry> due = new ArrayList<>(pass.inOrder(pass.facts::isDown));
         due.addAll(pass.inOrder(entry -> pass.facts.mayBeDown(entry) && !pass.facts.isDown(entry)));
+        due.removeIf(entry -> pass.toStart(entry.vm()).isEmpty());
         edits.observe(due, pass.nowNs);
+        // A stopped VM takes no room from one that has failed.
+        pass.requested.values().stream()
+                .map(RequestedStart::entry)
+                .filter(pass::isStoppedAndRequested)
+                .forEach(due::add);
         ports.observe(due.stream()
                 .filter(entry ->
                         !Port.of(entry).isEmpty() && pass.exclusion(entry).isEmpty())
@@ -142,7 +148,10 @@ final class Restarts {
 
     /** Empty for a VM that is not placed yet, whose outlook then says why. */
     private Optional<Demand> demand(Pass pass, VmEntry entry, Attempt attempt) {
-        Demand demand = Demand.start(entry).refusedBy(attempt.refusals);
+        Demand demand = Optional.ofNullable(pass.requested.get(entry.vm()))
+                .map(RequestedStart::demand)
+                .orElseGet(() -> Demand.start(entry))
+                .refusedBy(attempt.refusals);
         Optional<HostId> pending = attempt.pendingDestination()
                 .filter(host ->
                         pass.placer.objection(entry, VmFailure.Kind.START, host).isEmpty())
