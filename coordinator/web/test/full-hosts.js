@@ -54,7 +54,7 @@ await inBrowser(async ({ page, panel, open, screenshot, onPhone, act }) => {
   await search("web-201");
   await act("Edit policy web-201", "Saved.", () => dialog.getByLabel("Keep-apart groups").fill("shop"));
   await search("rule broken");
-  await page.getByText("2 VMs, page 1 of 1").waitFor();
+  await panel("VMs").getByText("with db-200 of keep-apart group shop").waitFor();
   await search("");
   await page.getByText("rule broken", { exact: true }).first().waitFor();
   await screenshot("full-hosts-vms");

@@ -57,6 +57,7 @@ export function MemoryBar({ cell, load, loads, plan, inTile }: Props) {
                 width: width(sizeMiB(vm) * scale),
                 backgroundColor: destinations.has(vm.vm) ? colourOf(cell, goesTo(vm)) : shade(vm),
             }}
+            data-name={inTile ? undefined : cell.names.get(vm.vm)}
         />
     );
     // VMs that share pages add up to more than the host uses.

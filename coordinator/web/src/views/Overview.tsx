@@ -22,13 +22,16 @@ interface Props {
 
 export function Overview(props: Props) {
     const { cell } = props;
+    const load = cell.recovers && <Load {...props} />;
+    // During an incident, the hosts' states and the events matter more.
+    const isCalm = cell.status.incidents.length === 0;
     return (
         <>
             <Attention {...props} />
             <Migrations cell={cell} />
             <Alerts alerts={cell.status.alerts} />
             <Risks risks={cell.status.risks} />
-            {cell.recovers && <Load {...props} />}
+            {isCalm && load}
             <div class="columns">
                 <div class="stack">
                     <HostSummary {...props} />
@@ -36,6 +39,7 @@ export function Overview(props: Props) {
                 </div>
                 <LatestEvents cell={cell} />
             </div>
+            {!isCalm && load}
         </>
     );
 }

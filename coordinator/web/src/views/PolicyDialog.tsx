@@ -12,7 +12,7 @@ const FIELDS: Record<Name, [label: string, hint?: string | string[]]> = {
     restart: ["Restart after a failure", ["yes", "no"]],
     priority: ["Priority (higher first)"],
     hosts: ["Allowed hosts", "any"],
-    prefer: ["Preferred hosts, in order", "none"],
+    prefer: ["Preferred hosts", "none"],
     together: ["Keep-together groups", "none"],
     apart: ["Keep-apart groups", "none"],
     spread: ["Spread groups", "none"],

@@ -10,7 +10,6 @@ import io.quorumfence.coordinator.view.Permit;
 import io.quorumfence.coordinator.view.UsageReport;
 import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -54,12 +53,8 @@ final class HostScreens {
     }
 
     static List<String> table(Hosts.CellHosts cell) {
-        Map<String, List<String>> loads = new HashMap<>();
-        Text.orNone(cell.usage()).forEach(load -> loads.put(load.host(), figures(load)));
-        List<String> headings = loads.isEmpty() ? List.of() : List.of("MEMORY IN USE", "CONFIGURED", "CPU");
         Table table = new Table()
-                .row("HOST", "STATE", "VMS", "LEASE", "SEEN ON STORAGE", "SEEN ON NETWORK", "SELF-FENCING", "VERSION")
-                .more(headings);
+                .row("HOST", "STATE", "VMS", "LEASE", "SEEN ON STORAGE", "SEEN ON NETWORK", "SELF-FENCING", "VERSION");
         for (Host host : cell.hosts()) {
             table.row(
                     host.host(),
@@ -72,16 +67,28 @@ final class HostScreens {
                     youngest(host, Host.Sighting::networkAgeMs),
                     selfFencing(host),
                     Objects.requireNonNullElse(host.version(), "-"));
-            table.more(loads.getOrDefault(host.host(), Collections.nCopies(headings.size(), "-")));
         }
-        return table.lines();
+        List<String> lines = new ArrayList<>(table.lines());
+        List<UsageReport.HostLoad> loads = Text.orNone(cell.usage());
+        if (!loads.isEmpty()) {
+            lines.add("");
+            lines.addAll(loads(loads));
+        }
+        return lines;
     }
 
-    private static List<String> figures(UsageReport.HostLoad load) {
-        return List.of(
-                gibibytes(load.totalMiB() - load.availableMiB()) + " of " + gibibytes(load.totalMiB()) + " GiB",
-                load.configuredMiB() < 1_024 ? load.configuredMiB() + " MiB" : gibibytes(load.configuredMiB()) + " GiB",
-                load.cpus() == null ? "-" : load.cpuPercent() + " % of " + load.cpus());
+    private static List<String> loads(List<UsageReport.HostLoad> loads) {
+        Table table = new Table().row("HOST", "MEMORY IN USE", "CONFIGURED FOR VMS", "CPU LOAD");
+        for (UsageReport.HostLoad load : loads) {
+            table.row(
+                    load.host(),
+                    gibibytes(load.totalMiB() - load.availableMiB()) + " of " + gibibytes(load.totalMiB()) + " GiB",
+                    load.configuredMiB() < 1_024
+                            ? load.configuredMiB() + " MiB"
+                            : gibibytes(load.configuredMiB()) + " GiB",
+                    load.cpus() == null ? "-" : load.cpuPercent() + " % of " + Phrases.count(load.cpus(), "CPU"));
+        }
+        return table.lines();
     }
 
     private static String gibibytes(long sizeMiB) {

@@ -11,16 +11,9 @@ final class Table {
     private final Map<Integer, Integer> widths = new HashMap<>();
 
     Table row(String... cells) {
-        rows.add(new ArrayList<>());
-        return more(List.of(cells));
-    }
-
-    /** Continues the last row. */
-    Table more(List<String> cells) {
-        List<String> row = rows.get(rows.size() - 1);
-        for (String cell : cells) {
-            widths.merge(row.size(), cell.length(), Math::max);
-            row.add(cell);
+        rows.add(List.of(cells));
+        for (int i = 0; i < cells.length; i++) {
+            widths.merge(i, cells[i].length(), Math::max);
         }
         return this;
     }

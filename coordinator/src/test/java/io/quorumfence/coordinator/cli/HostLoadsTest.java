@@ -32,7 +32,7 @@ class HostLoadsTest {
                 FullHosts cell = new FullHosts(rig, 1)) {
             String url = cell.recovery.url();
             for (String host : List.of("h1", "h2", "h3")) {
-                awaitRow(url, host + " .* [34]\\d\\.\\d of 512\\.0 GiB +32\\.0 GiB +\\d % of 64");
+                awaitRow(url, host + " .* [34]\\d\\.\\d of 512\\.0 GiB +32\\.0 GiB +\\d % of 64 CPUs");
             }
             assertThat(rig.send(url, "GET", "/v1/usage", "", "").body())
                     .contains("\"cpus\":64")

@@ -73,6 +73,38 @@ class LivePageLabTest {
     }
 
     @Test
+    void startsAndStopsRealVms() throws Exception {
+        Facility.LAB.require();
+        Facility.BRIDGES.require();
+        LabPlan plan = plan(Map.of(), List.of()).recovering(LabPlan.RESTART);
+        try (LiveCell cell = LiveCell.boot(plan, Checkout.find(), new Timeline(), line -> {})) {
+            cell.awaitJoined();
+            run(cell, "h1", """
+                    as --32 -o /tmp/guest.o "$(dirname "$(command -v small-vm.sh)")/button-guest.s"
+                    ld -m elf_i386 -Ttext 0x7c00 --oformat binary -o /qf/vm/shop.img /tmp/guest.o
+                    truncate -s 1M /qf/vm/shop.img
+                    small-vm.sh shop fe000000-0000-4000-8000-000000000001 /qf/vm/shop.img |
+                        sed 's/qcow2/raw/; s,</os>,&<features><acpi/></features>,' | virsh define /dev/stdin
+                    """);
+            run(cell, "h1", "bare-xml.sh twin 2 | virsh define /dev/stdin");
+            run(cell, "h2", "bare-xml.sh twin 2 | sed 's/>32</>48</' | virsh define /dev/stdin");
+            Runnable bothRun = () -> {
+                run(cell, "h2", "virsh domstate shop | grep running");
+                run(cell, "h1", "virsh domstate twin | grep running; virsh dominfo twin | grep '49152 KiB'");
+            };
+            Runnable bothAreOff = () -> {
+                run(cell, "h2", "virsh domstate --reason shop | grep 'shut off (shutdown)'");
+                run(cell, "h1", "virsh domstate --reason twin | grep 'shut off (destroyed)'");
+            };
+            BrowserScript.run("vm-power.js", address(cell), Map.of("both run", bothRun, "both are off", bothAreOff));
+        }
+    }
+
+    private static void run(LiveCell cell, String host, String script) {
+        cell.lab().shell(host, script, false).within(Duration.ofMinutes(1)).check("a script failed on " + host);
+    }
+
+    @Test
     void showsWhatShadowModeWouldHaveDone() throws Exception {
         LabPlan plan = plan(Map.of("mode", "shadow"), List.of("v1"));
         try (LiveCell cell = LiveCell.on(LoopCell.boot(plan, Checkout.find(), line -> {}), new Timeline())) {
