@@ -23,8 +23,7 @@ steps:
   - qf: {say: host drain h1 --wait 30s, mentions: [DRAINED]}
   - shell: {on: h2, run: "dd if=/qf/vm/moves.img iflag=direct skip=1 count=1 | od -An -tu4 -N8 | xargs | grep -x '2 1'", within: 30s}
   - await-recovery: {vm: waits, is: left-alone, mentions: [back in service]}
-  - qf: {say: status, lacks: [recovery-blocked, CRITICAL]}
-    may-fail: true
+  - qf: {say: status, mentions: [HEALTHY], within: 15s}
   - qf: {say: host resume h1 --return --wait 50s, mentions: ["RETURNED to h1: deaf", rules a migration out]}
   - virsh: {on: h1, vm: waits, say: domstate waits, mentions: [running]}
   - shell: {on: h1, run: "dd if=/qf/vm/waits.img iflag=direct skip=1 count=1 | od -An -tu4 -N8 | xargs | grep -x '2 1'", within: 30s}
@@ -33,5 +32,13 @@ steps:
   - qf: {say: vm shutdown deaf --deadline 12s, ends: 3, mentions: [qf vm stop deaf]}
   - qf: {say: vm shutdown --force deaf, mentions: [STOPPED]}
   - hold: {no-process: {vm: [moves, deaf], on: [h1, h2]}, for: 8s}
+  - qf: vm start moves h1
+  - qf: vm start deaf h1
+  - qf: vm policy deaf --maintenance restart
+  - qf: {say: host drain h1 --wait 5s, ends: 4}
+  - shell: {on: h1, run: virsh destroy deaf}
+  - await-recovery: {vm: [moves, deaf], is: running, on: h2}
+  - qf: vm retry waits
+  - await-recovery: {vm: waits, is: running, on: h2}
 expect:
   resets: none
