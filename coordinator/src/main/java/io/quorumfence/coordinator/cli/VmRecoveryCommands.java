@@ -203,19 +203,19 @@ final class VmRecoveryCommands {
             if (!result.open().isEmpty()) {
                 Recovery.AwayVm stuck = result.open().get(0);
                 // The planner's advice holds only while the request stands.
-                vm.name = stuck.vm();
+
                 name = stuck.name();
-                why = " stays on " + request(qf, stuck.host()).host() + ": "
+                why = " stays on " + keep(qf, stuck).host() + ": "
                         + stuck.detail().replace("qf host return " + stuck.home(), "repeating this command");
             }
             return new CliFault(Exit.REFUSED, Text.printable("NOT MIGRATED: VM " + name + why));
         }
 
-        private PlannedVm request(Qf qf, @Nullable String destination) {
+        private PlannedVm keep(Qf qf, Recovery.AwayVm stuck) {
             return Received.change(
                             qf,
-                            vm.path("/migrate"),
-                            new Requests.Migration(destination),
+                            "/v1/vms/" + stuck.vm() + "/migrate" + Text.inCell(vm.cell),
+                            new Requests.Migration(stuck.host()),
                             PlannedVm.class,
                             "VM " + vm.name + ": ")
                     .value();

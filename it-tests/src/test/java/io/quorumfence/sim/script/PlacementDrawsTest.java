@@ -22,7 +22,7 @@ class PlacementDrawsTest {
                 "group-drain-loses-a-host"
             })
     void holdsInEveryRoll(String script) {
-        assertThat(IntStream.rangeClosed(1, Integer.getInteger("qf.sim.rolls", 10))
+        assertThat(IntStream.rangeClosed(1, Integer.getInteger("qf.sim.rolls", 12))
                         .boxed()
                         .flatMap(roll -> Stream.of(Attack.named(script).play(roll))
                                 .filter(broken -> !broken.isEmpty())

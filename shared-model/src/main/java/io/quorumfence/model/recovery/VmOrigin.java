@@ -32,7 +32,7 @@ public record VmOrigin(VmId vm, long revision, VmEntry.Location from, HostId to,
         MAINTENANCE,
         /** An operator wants the VM there. */
         REQUESTED,
-        /** The maintenance has ended without a return. */
+        /** The maintenance has ended without a return, or the VM has crashed there. */
         DECLINED
     }
 

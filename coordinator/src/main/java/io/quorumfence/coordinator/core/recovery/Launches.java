@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core.recovery;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -25,6 +26,9 @@ final class Launches {
     private final String ownPrefix;
     private final Map<Long, Long> usedNs = new HashMap<>();
     private final Map<Long, Long> repeatNs = new HashMap<>();
+
+    /** The permit that each VM has left unused for its keep-together group. */
+    private final Map<VmId, Long> passedOver = new HashMap<>();
 
     Launches(String ownPrefix) {
         this.ownPrefix = ownPrefix;
@@ -59,6 +63,9 @@ final class Launches {
                         .to(permit.destination()));
             });
         }
+        passedOver
+                .keySet()
+                .removeIf(vm -> pass.toStart(vm).filter(pass.facts::isDown).isEmpty());
         usedNs.keySet().retainAll(granted);
         repeatNs.keySet().retainAll(granted);
     }
@@ -89,7 +96,7 @@ final class Launches {
                     .ifPresent(agent -> pass.commands.add(new RecoveryCommand.DropPermit(agent, permit.id())));
             dropped.accept(permit);
             repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
-        } else if (down.isPresent() && pass.placer.mayStart(down.get(), destination)) {
+        } else if (down.isPresent() && mayStart(pass, down.get(), permit)) {
             Long edit = pass.isOlder(destination) ? null : neededEdit(pass, down.get());
             InventoryCalls.Source source = Optional.ofNullable(pass.requested.get(permit.vm()))
                     .flatMap(start -> start.order(permit.id(), pass.nowNs))
@@ -98,6 +105,18 @@ final class Launches {
                     destination, new RecoveryCalls.Start(permit.vm(), down.get().run(), permit.id(), edit, source)));
             repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
         }
+    }
+
+    /**
+     * Two coordinators may each have placed a part of a keep-together group. The later permit then stays unused, but
+     * only once, because placement may have had its reason to split the group.
+     */
+    private boolean mayStart(Pass pass, VmEntry entry, PermitView permit) {
+        return pass.placer
+                        .objection(entry, VmFailure.Kind.START, permit.destination())
+                        .isEmpty()
+                && !(pass.placer.splitsGroup(entry, permit.destination())
+                        && passedOver.computeIfAbsent(entry.vm(), vm -> permit.id()) == permit.id());
     }
 
     /**

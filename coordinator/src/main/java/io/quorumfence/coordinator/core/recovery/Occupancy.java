@@ -35,12 +35,14 @@ final class Occupancy {
 
     private final RecoverySettings settings;
     private final Catalog catalog;
+    private final CellFacts facts;
     private final Map<HostId, HostFindings> reports;
     private final Map<HostId, Load> loads = new HashMap<>();
     private final Map<GroupOnHost, List<Subject>> separated = new HashMap<>();
     private final Map<VmId, HostId> running = new HashMap<>();
     private final Map<VmId, HostId> reserved = new LinkedHashMap<>();
     private final Map<VmId, Optional<String>> contradictions = new HashMap<>();
+    private final List<VmEntry> starting = new ArrayList<>();
     private @Nullable Map<VmId, List<Subject>> together;
 
     Occupancy(
@@ -51,6 +53,7 @@ final class Occupancy {
             RecentEvents recent) {
         this.settings = settings;
         this.catalog = catalog;
+        this.facts = facts;
         this.reports = reports;
         facts.hosts()
                 .forEach((id, host) -> host.vms().forEach(vm -> catalog.vm(vm).ifPresent(entry -> runs(entry, id))));
@@ -71,7 +74,11 @@ final class Occupancy {
     }
 
     void reserve(VmEntry entry, VmFailure.Kind move, HostId host) {
-        reserved.put(entry.vm(), host);
+        CellFacts.Health health = facts.host(host).health();
+        // A migration to a host that has just failed takes a while to end, and leaves the VM where it is.
+        if (!running.containsKey(entry.vm()) || health == CellFacts.Health.FIT || health == CellFacts.Health.UNFIT) {
+            reserved.put(entry.vm(), host);
+        }
         if (add(entry, host)) {
             memory(host).expects(need(entry, move));
         }
@@ -133,18 +140,19 @@ final class Occupancy {
             return List.of(vm);
         }
         if (together == null) {
-            together = KeepTogether.groups(grouped().toList());
+            together = KeepTogether.groups(Stream.concat(catalog.wanted().stream(), starting.stream())
+                    .map(this::subject)
+                    .filter(one -> KeepTogether.RULE.appliesTo(one.policy()))
+                    .toList());
         }
-        List<Subject> known = together.get(vm.vm());
-        // A stopped VM that is about to start is in no group yet.
-        return known != null
-                ? known
-                : KeepTogether.groups(Stream.concat(Stream.of(vm), grouped()).toList())
-                        .getOrDefault(vm.vm(), List.of(vm));
+        return together.getOrDefault(vm.vm(), List.of(vm));
     }
 
-    private Stream<Subject> grouped() {
-        return catalog.wanted().stream().map(this::subject).filter(vm -> KeepTogether.RULE.appliesTo(vm.policy()));
+    /** Makes a VM that an operator is starting a member of its groups, although the catalog has it as stopped. */
+    void include(VmEntry entry) {
+        starting.add(entry);
+        together = null;
+        contradictions.clear();
     }
 
     Subject subject(VmEntry entry) {

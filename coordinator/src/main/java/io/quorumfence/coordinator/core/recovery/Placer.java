@@ -130,10 +130,17 @@ final class Placer {
                 .anyMatch(demand -> order.keepsCrashing(traits(demand.entry()).vm(), host));
     }
 
-    /** Whether a start that has its permit still stands. Two coordinators may each have placed a part of a group. */
-    boolean mayStart(VmEntry entry, HostId host) {
-        return objection(entry, Kind.START, host).isEmpty()
-                && hostsToJoin(List.of(Demand.start(entry))).stream().limit(1).allMatch(host::equals);
+    /** Whether the VMs of its keep-together group that have this host, or none, could join the rest elsewhere. */
+    boolean splitsGroup(VmEntry entry, HostId host) {
+        List<Demand> down = cell.group(traits(entry).vm()).stream()
+                .map(Subject::entry)
+                .filter(other -> other.vm().equals(entry.vm())
+                        || (facts.isDown(other)
+                                && cell.hostOf(other.vm()).orElse(host).equals(host)))
+                .map(Demand::start)
+                .toList();
+        List<HostId> hosts = hostsToJoin(down);
+        return !hosts.isEmpty() && !hosts.contains(host);
     }
 
     /** Every host's objection to the VM, but for the host that it has to leave. */

@@ -139,6 +139,7 @@ final class RequestedStart {
             request.advances("another VM with one of its disks is being started");
         } else if (failure.isEmpty()) {
             offered = Optional.of(entry);
+            pass.placer.cell.include(entry);
             restrict(pass, entry);
             pass.requested.put(vm, this);
         }

@@ -84,7 +84,7 @@ final class RuleBreaches {
     }
 
     static Optional<String> newContradiction(Catalog catalog, VmId vm, VmPolicy operators) {
-        return catalog.vm(vm)
+        return catalog.described(vm)
                 .flatMap(entry -> contradiction(
                                 catalog, new Subject(entry, operators.over(Catalog.declaredPolicy(entry))))
                         .filter(why -> !contradiction(catalog, new Subject(entry, catalog.policy(entry)))
@@ -94,7 +94,9 @@ final class RuleBreaches {
     private static Optional<String> contradiction(Catalog catalog, Subject changed) {
         List<Subject> all = Stream.concat(
                         Stream.of(changed),
-                        catalog.wanted().stream()
+                        Stream.concat(
+                                        catalog.wanted().stream(),
+                                        catalog.stopped().stream().flatMap(vm -> catalog.described(vm).stream()))
                                 .filter(entry -> !entry.vm().equals(changed.vm()))
                                 .map(entry -> new Subject(entry, catalog.policy(entry))))
                 .toList();

@@ -66,6 +66,27 @@ class PlacementRulesTest {
     }
 
     @Test
+    void vmsThatOnlyFitBesideTheirPartnerOneByOneUseTheirPermitsElsewhere() {
+        rig.vm(H3, 3_000, together("a"));
+        rig.grant(rig.vm(H1, 1_000, together("a")), H2);
+        rig.grant(rig.vm(H1, 1_000, together("a")), H2);
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.run(1)).hasSize(2).hasOnlyElementsOfType(RecoveryCommand.StartVm.class);
+    }
+
+    @Test
+    void aVmGivesUpOnlyOnePermitForItsGroup() {
+        rig.vm(H3, 1, together("a"));
+        VmEntry vm = rig.vm(H1, 1, together("a"));
+        rig.grant(vm, H2);
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.run(2)).isEmpty();
+        rig.grant(vm, H2);
+        rig.permits.remove(0);
+        assertThat(rig.run(1)).hasExactlyElementsOfTypes(RecoveryCommand.StartVm.class);
+    }
+
+    @Test
     void aRequestedMigrationTakesTheGroupOrSaysWhyNot() {
         VmEntry vm = rig.vm(H1, 1_000, together("a"));
         rig.vm(H1, 1_000, together("a"));

@@ -230,9 +230,11 @@ public final class HostCatalog {
 
     /** Notes that recovery moves this run to the destination, or keeps it there after all. */
     void noteMove(VmEntry entry, HostId destination, boolean hostShutsDown) {
-        VmOrigin.Cause cause = hostShutsDown || catalog.isDrained(entry.at().host())
-                ? VmOrigin.Cause.MAINTENANCE
-                : VmOrigin.Cause.FAILURE;
+        // A host on which the VM has crashed may kill it again, so only an operator sends it back.
+        VmOrigin.Cause unplanned =
+                entry.state() == VmEntry.State.CRASHED ? VmOrigin.Cause.DECLINED : VmOrigin.Cause.FAILURE;
+        VmOrigin.Cause cause =
+                hostShutsDown || catalog.isDrained(entry.at().host()) ? VmOrigin.Cause.MAINTENANCE : unplanned;
         long newestRun = catalog.vm(entry.vm()).orElse(entry).run();
         merge(Bundle.of(catalog.origin(entry).moved(entry, destination, cause, newestRun)));
     }
