@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,10 +39,16 @@ final class RecoveryBench implements Callable<Integer> {
     @Option(names = "--vms", defaultValue = "50", description = "Idle VMs; default ${DEFAULT-VALUE}")
     private int count;
 
+    @Option(names = "--stopped", defaultValue = "0", description = "Shut-off VMs, spread over the hosts; default none")
+    private int stopped;
+
     @Override
     public Integer call() {
         if (count < 1 || count > 200) {
             throw new IllegalArgumentException("--vms must be from 1 to 200");
+        }
+        if (stopped < 0 || stopped > 10_000) {
+            throw new IllegalArgumentException("--stopped must be from 0 to 10000");
         }
         List<String> vms =
                 IntStream.rangeClosed(1, count).mapToObj(n -> "v" + n).toList();
@@ -62,6 +69,7 @@ final class RecoveryBench implements Callable<Integer> {
         try (LiveCell cell = LiveCell.boot(plan, checkout, new Timeline(), line -> {})) {
             try {
                 cell.awaitJoined();
+                defineStopped(cell);
                 cell.lab().letIdle(Set.copyOf(vms));
                 cell.startFirst(vms.stream().collect(Collectors.toMap(vm -> vm, vm -> LOST)));
                 Figures.print(measure(cell));
@@ -70,6 +78,33 @@ final class RecoveryBench implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    /** Real domains with a disk each. Returns when the coordinator lists them all. */
+    private void defineStopped(LiveCell cell) {
+        List<String> hosts = cell.plan().hosts();
+        for (int i = 0; i < Math.min(hosts.size(), stopped); i++) {
+            String script = """
+        mkdir -p /run/stopped /qf/vm/stopped
+        xml=$(small-vm.sh off@ fd000000-0000-4000-8000-0000000@ /qf/vm/stopped/@.qcow2)
+        for n in $(seq %d %d %d); do
+            : >/qf/vm/stopped/$n.qcow2
+            echo "${xml//@/$n}" >/run/stopped/$n.xml
+            echo "define /run/stopped/$n.xml"
+        done | virsh -q >/dev/null
+        """.formatted(10_000 + i, hosts.size(), 9_999 + stopped);
+            cell.lab().shell(hosts.get(i), script, false).within(LIMIT).check("cannot define the stopped VMs");
+        }
+        BooleanSupplier areListed = () -> cell.gate()
+                        .coordinator(1)
+                        .read("/v1/vms?stopped=true")
+                        .at("/cells/0/vms")
+                        .size()
+                == stopped;
+        LiveCell.await(
+                () -> areListed.getAsBoolean() || LiveCell.reached(() -> false, Duration.ofSeconds(5)),
+                LIMIT.multipliedBy(2),
+                "the coordinator does not list the stopped VMs");
     }
 
     private Map<String, Object> measure(LiveCell cell) {
@@ -100,6 +135,7 @@ final class RecoveryBench implements Callable<Integer> {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("bench", "recovery");
         figures.put("vms", count);
+        figures.put("stopped", stopped);
         figures.put("concurrency", CONCURRENCY * placed.size());
         figures.put("firstQemuSeconds", Figures.round((firstQemuNs - proofNs) / 1e9));
         figures.put("firstBackSeconds", Figures.round((firstBackNs - proofNs) / 1e9));

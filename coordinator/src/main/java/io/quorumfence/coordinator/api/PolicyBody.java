@@ -62,7 +62,7 @@ record PolicyBody(
             if (found.size() != 1) {
                 throw new BadBody("field 'after' names '" + word.replaceAll("\\p{Cntrl}", "?") + "', "
                         + (found.isEmpty()
-                                ? "but no such VM has run in this cell"
+                                ? "but no such VM has run or is defined in this cell"
                                 : "but several VMs have this name; use a UUID"));
             }
             List<String> cycle = known.path(found.get(0), vm);

@@ -22,6 +22,11 @@ record Operation(String kind, Effect effect, String host, Domain vm, String scri
         KEEP
     }
 
+    /** Whether it is a command of {@code qf}. Its host is then the one that it names, or empty. */
+    boolean isOfCell() {
+        return script.startsWith("qf ");
+    }
+
     boolean mayStart() {
         return effect == Effect.START || effect == Effect.REVERT;
     }

@@ -63,6 +63,7 @@ final class OperationDraw {
         now.snapshots().forEach(this::offerForSnapshot);
         now.exported().forEach(this::offerForExport);
         current.forEach(this::offerEdits);
+        now.listed().forEach(this::offerCellCommands);
         if (now.qemus().size() < RUNNING_MAX) {
             weights.put(newVm(), 6);
             now.running().forEach(vm -> weights.put(rivalOf(vm), 6));
@@ -249,6 +250,23 @@ final class OperationDraw {
         weights.put(new Operation("create", START, anyHost(), vm, "virsh create " + file + ".xml"), 2);
         if (vm.file().startsWith("saved")) {
             weights.put(new Operation("restore", START, anyHost(), vm, "virsh restore " + file), 5);
+        }
+    }
+
+    private void offerCellCommands(Domain vm) {
+        String uuid = vm.uuid();
+        if (now.running(uuid).isEmpty()) {
+            String from = now.stored(uuid).size() > 1 ? maybe(" --from " + vm.host()) : "";
+            String host = maybe(anyHost());
+            String other = otherHost(vm);
+            weights.put(
+                    new Operation("qf-start", START, host, vm, ("qf vm start " + uuid + from + " " + host).strip()),
+                    10);
+            weights.put(
+                    new Operation("qf-migrate", DEFINE, other, vm, "qf vm migrate " + uuid + from + " " + other), 6);
+        } else if (now.running().contains(vm)) {
+            weights.put(new Operation("qf-stop", STOP, "", vm, "qf vm stop " + uuid), 5);
+            weights.put(new Operation("qf-shutdown", STOP, "", vm, "qf vm shutdown " + uuid + " --deadline 1s"), 1);
         }
     }
 

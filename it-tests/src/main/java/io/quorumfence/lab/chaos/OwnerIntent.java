@@ -47,6 +47,10 @@ final class OwnerIntent {
                     .toList();
             after.running(uuid)
                     .flatMap(vm -> after.stored(uuid, vm.host()))
+                    .or(() -> after.stored(uuid, operation.host())
+                            .filter(any -> operation.isOfCell()
+                                    && after.stored(uuid).size()
+                                            < before.stored(uuid).size()))
                     .or(() -> current.flatMap(vm -> after.stored(uuid, vm.host())))
                     .or(() -> written.stream().findFirst())
                     .or(() -> after.stored(uuid).stream()
@@ -83,6 +87,12 @@ final class OwnerIntent {
                         .or(() -> now.stored(uuid).stream()
                                 .filter(wanted::isKeptBy)
                                 .findFirst()));
+    }
+
+    /** Whether the definition has its owner's edit, as far as the VM is known to have one. */
+    boolean isLatest(Domain stored) {
+        Persistent wanted = persistent.get(stored.uuid());
+        return wanted == null || wanted.edits().contains(stored.edit());
     }
 
     /** Whether a start of this definition would use an image that the VM has left behind. */

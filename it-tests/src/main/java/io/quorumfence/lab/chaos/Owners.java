@@ -33,6 +33,7 @@ final class Owners {
     private final InventoryReader reader;
     private final OwnerIntent intent = new OwnerIntent();
     private final Map<String, Integer> outcomes = new TreeMap<>();
+    private final CellCommands cellCommands;
     private int number;
     private String focus = "";
 
@@ -41,6 +42,7 @@ final class Owners {
         this.names = names;
         this.log = log;
         this.reader = new InventoryReader(cell.lab(), names);
+        this.cellCommands = new CellCommands(log, intent, reader);
     }
 
     Inventory inventory() {
@@ -73,8 +75,8 @@ final class Owners {
 
     private void run(Operation operation, List<Qemu> down) {
         Inventory before = inventory();
-        Command.Output said = shell(operation.host(), operation.script());
-        boolean isRefused = said.err().contains(HOOK_REFUSAL);
+        Command.Output said = operation.isOfCell() ? qf(operation) : shell(operation.host(), operation.script());
+        boolean isRefused = !operation.isOfCell() && said.err().contains(HOOK_REFUSAL);
         outcomes.merge(
                 isRefused ? "refused by the hook" : said.code() == 0 ? "succeeded" : "failed otherwise",
                 1,
@@ -87,7 +89,9 @@ final class Owners {
         if (said.code() != 0) {
             before.running(operation.vm().uuid()).ifPresent(this::awaitRestartIfCrashed);
         }
-        intent.record(operation, before, inventory());
+        Inventory after = inventory();
+        cellCommands.check(operation, said, before, after);
+        intent.record(operation, before, after);
         focus = operation.vm().uuid();
         conflict(false).ifPresent(conflict -> resolve(conflict, operation));
     }
@@ -165,6 +169,16 @@ final class Owners {
         log.note("", "qf vm forget " + vm.uuid());
         cell.gate().coordinator(1).forget(vm.uuid());
         intent.giveUp(vm.uuid());
+    }
+
+    private Command.Output qf(Operation operation) {
+        log.note("", operation.script());
+        Object[] words = operation.script().substring("qf ".length()).split(" ", -1);
+        Command.Output said =
+                cell.lab().managementServer().qf(words).within(COMMAND).run();
+        log.note("", "  # " + (said.out() + said.err()).strip());
+        outcomes.merge(operation.kind() + " ended with " + said.code(), 1, Integer::sum);
+        return said;
     }
 
     Command.Output shell(String host, String script) {

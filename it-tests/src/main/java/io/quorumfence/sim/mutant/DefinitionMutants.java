@@ -12,7 +12,7 @@ final class DefinitionMutants {
     private DefinitionMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(catalog(), images(), owners(), storedDefinitions(), lastDefinitions())
+        return Stream.of(catalog(), images(), owners(), storedDefinitions(), lastDefinitions(), stoppedVms())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -37,6 +37,20 @@ final class DefinitionMutants {
                         .shownBy("recovery-undefine-during-start"),
                 agent("start-ignores-marks", "VmStarter", ".map(Machine.Hold::why)", ".map(hold -> (String) null)")
                         .shownBy("recovery-mark-during-start"));
+    }
+
+    private static List<Mutant> stoppedVms() {
+        return List.of(
+                agent("erased-host-undefines", "StoppedVms", "seenIn.equals(Optional.of(bootId))", "true")
+                        .shownBy("stopped-vm-host-erased"),
+                agent("moved-definition-stays", "StoredDefinitions", "if (isDisplaced(copy)) {", "if (false) {")
+                        .shownBy("stopped-vm-undefined"),
+                agent("inquiry-never-lapses", "Inquiries", "open.containsKey(source.inquiry())", "true")
+                        .shownBy("stopped-vm-coordinator-dies"),
+                of(PLANNER, "first-definition-wins", "StoredDoubt", "!StoredVm.differ(latest)", "true")
+                        .shownBy("stopped-vm-differs"),
+                model("stopped-vm-never-behind", "Catalog", "copy.version() > newestStamp(vm)", "true")
+                        .shownBy("stopped-vm-ran-unheard"));
     }
 
     private static List<Mutant> images() {

@@ -109,6 +109,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 ImageAttacks.all(),
                 SecondWriterAttacks.all(),
                 DefinitionAttacks.all(),
+                InventoryAttacks.all(),
                 LastDefinitionAttacks.all());
     }
 

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * whatever order the changes came. Not thread-safe.
  */
 public final class Catalog {
+    private static final Pattern UUID_FORM = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
     private final Table<VmId, VmEntry> vms = new Table<>(VmEntry::vm, VmEntry.ORDER);
     private final Table<VmId, Policy> policies =
             new Table<>(Policy::vm, (Policy one, Policy other) -> one.merged(other));
@@ -376,9 +380,14 @@ public final class Catalog {
     }
 
     public Dependencies dependencies() {
-        long changedAt = Math.max(vms.changedAt, policies.changedAt);
+        long changedAt = Math.max(Math.max(vms.changedAt, stored.changedAt), policies.changedAt);
         if (dependencies == null || dependenciesSequence != changedAt) {
-            dependencies = new Dependencies(vms.since(0), this::policy);
+            dependencies = new Dependencies(
+                    vms.since(0),
+                    this::policy,
+                    word -> stoppedNamed(word).stream()
+                            .flatMap(vm -> described(vm).stream())
+                            .toList());
             dependenciesSequence = changedAt;
         }
         return dependencies;
@@ -430,8 +439,13 @@ public final class Catalog {
                 .toList();
     }
 
-    /** Those of {@link #stopped} that have this name on some host. */
+    /** Those of {@link #stopped} that have this UUID, or this name on some host. */
     public List<VmId> stoppedNamed(String name) {
+        if (UUID_FORM.matcher(name).matches()) {
+            return Stream.of(new VmId(UUID.fromString(name)))
+                    .filter(vm -> !latestCopies(vm).isEmpty())
+                    .toList();
+        }
         Predicate<StoredVm.Copy> hasName = copy -> copy.profile().name().equals(name);
         return stored.since(0).stream()
                 .filter(vm -> vm.copies().stream().anyMatch(hasName))

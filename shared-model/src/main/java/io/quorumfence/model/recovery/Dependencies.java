@@ -21,7 +21,16 @@ public final class Dependencies {
     private final Map<VmId, List<String>> problems = new HashMap<>();
     private final Set<VmId> awaited = new HashSet<>();
 
+    private final Function<String, List<VmEntry>> unstarted;
+
     Dependencies(List<VmEntry> entries, Function<VmEntry, VmPolicy> policies) {
+        this(entries, policies, word -> List.of());
+    }
+
+    /** @param unstarted finds the VMs that have never run, by name or UUID */
+    Dependencies(
+            List<VmEntry> entries, Function<VmEntry, VmPolicy> policies, Function<String, List<VmEntry>> unstarted) {
+        this.unstarted = unstarted;
         for (VmEntry entry : entries) {
             byUuid.put(entry.vm().toString(), entry);
             byName.computeIfAbsent(entry.profile().name(), name -> new ArrayList<>())
@@ -70,6 +79,9 @@ public final class Dependencies {
         }
         List<VmEntry> all =
                 byName.getOrDefault(exact == null ? word : exact.profile().name(), List.of());
+        if (all.isEmpty()) {
+            return unstarted.apply(word);
+        }
         List<VmEntry> wanted = all.stream()
                 .filter(entry -> entry.state() != VmEntry.State.STOPPED)
                 .toList();

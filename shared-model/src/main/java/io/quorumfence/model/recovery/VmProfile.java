@@ -30,6 +30,9 @@ public record VmProfile(
 
     private static final String SAVED = "its memory was saved there when the host shut down";
 
+    /** Only in a {@link StoredVm}, which no older release reads. */
+    private static final String SAVED_BY_OWNER = "its memory was saved there (virsh managedsave-remove discards it)";
+
     public VmProfile {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(policy, "policy");
@@ -64,6 +67,10 @@ public record VmProfile(
         return new VmProfile(name, memoryMiB, needs, policy, bestEffort, SAVED, true, warnings);
     }
 
+    public VmProfile savedByOwner() {
+        return new VmProfile(name, memoryMiB, needs, policy, bestEffort, SAVED_BY_OWNER, startsAtBoot, warnings);
+    }
+
     /** Whether recovery started it paused, and nobody has resumed it since. */
     public boolean cameBackPaused() {
         return warnings.contains(CAME_BACK_PAUSED);
@@ -79,13 +86,13 @@ public record VmProfile(
     }
 
     public boolean resumes() {
-        return pinned.equals(SAVED);
+        return pinned.equals(SAVED) || pinned.equals(SAVED_BY_OWNER);
     }
 
     /** Why it restarts on its own host only. Naming hosts in its policy lifts only {@code pinned}. */
     public Optional<String> tie(VmPolicy inForce) {
         if (resumes()) {
-            return Optional.of(SAVED);
+            return Optional.of(pinned);
         }
         if (startsAtBoot) {
             return Optional.of("autostart or libvirt-guests may start it there again, and hook.mode is not enforce");

@@ -203,7 +203,7 @@ final class StoppedVms {
     }
 
     private static VmProfile profile(VmProfile described, Stored stored) {
-        return stored.saved() ? described.saved() : described;
+        return stored.saved() ? described.savedByOwner() : described;
     }
 
     /** The firmware state for a start by hand, if another host has the originals and there is no doubt which. */

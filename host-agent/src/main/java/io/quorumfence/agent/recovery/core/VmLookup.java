@@ -52,11 +52,7 @@ public record VmLookup(List<Match> matches, boolean hookEnforces) {
             return wanted;
         }
         Catalog catalog = core.catalog().entries();
-        List<VmId> vms = catalog.stopped().stream()
-                .filter(vm -> vm.toString().equalsIgnoreCase(request.vm))
-                .findFirst()
-                .map(List::of)
-                .orElseGet(() -> catalog.stoppedNamed(request.vm));
+        List<VmId> vms = catalog.stoppedNamed(request.vm);
         return new VmLookup(
                 vms.stream().flatMap(vm -> ofStopped(vm, core.catalog())).toList(), cell.hookEnforces());
     }

@@ -40,6 +40,9 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     private static final long INACTIVE_POLL_NS = TimeUnit.SECONDS.toNanos(10);
 
+    /** In one scan. Thousands of stopped VMs must not delay the news about the running ones. */
+    private static final int INACTIVE_POLLS_MAX = 16;
+
     private final String uri;
     private final BooleanSupplier hookEnforces;
     private final Backups backups;
@@ -120,12 +123,15 @@ public final class LibvirtHypervisor implements Hypervisor {
     @Override
     public Map<VmId, Stored> stored() throws IOException {
         Map<VmId, Stored> all = new HashMap<>();
+        long inactive = states.values().stream().filter(state -> state.id() < 0).count();
+        long inactivePollNs = Math.max(INACTIVE_POLL_NS, TimeUnit.SECONDS.toNanos(4 * inactive / INACTIVE_POLLS_MAX));
+        int polls = 0;
         for (DomainStatus state : states.values()) {
             Known domain = domains.computeIfAbsent(state.vm(), vm -> new Known(seal));
             long ageNs = System.nanoTime() - domain.readNs;
             if (stale.remove(state.vm())
                     || !state.equals(domain.state)
-                    || ageNs >= (state.id() >= 0 ? POLL_NS : INACTIVE_POLL_NS)) {
+                    || (state.id() >= 0 ? ageNs >= POLL_NS : ageNs >= inactivePollNs && polls++ < INACTIVE_POLLS_MAX)) {
                 domain.state = null;
                 domain.isDescribed = false;
                 if (read(state, found -> domain.reader.readStored(found, state.id() >= 0))) {

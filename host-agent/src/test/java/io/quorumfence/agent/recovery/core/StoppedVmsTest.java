@@ -1,0 +1,229 @@
+package io.quorumfence.agent.recovery.core;
+
+import static io.quorumfence.agent.recovery.core.CoreHost.BOOT;
+import static io.quorumfence.agent.recovery.core.CoreHost.H1;
+import static io.quorumfence.agent.recovery.core.CoreHost.H2;
+import static io.quorumfence.agent.recovery.core.CoreHost.VM;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.BeatMarks;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StoredVm;
+import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.wire.api.Messages;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class StoppedVmsTest {
+    private static final Scan.Cell CELL = new Scan.Cell(Optional.empty(), Set.of(), true);
+
+    private final Libvirt first = new Libvirt(H1, BOOT);
+    private final Libvirt second = new Libvirt(H2, BOOT);
+
+    /** A host on which nothing runs. */
+    private static final class Libvirt {
+        final HostId self;
+        final RecoveryCore core;
+        final Catalog catalog;
+        final Map<VmId, Definition> defined = new HashMap<>();
+        long nowNs;
+
+        Libvirt(HostId self, UUID boot) {
+            this.self = self;
+            core = new RecoveryCore(self, boot, List.of(self.equals(H1) ? H2 : H1));
+            catalog = core.catalog().entries();
+        }
+
+        void define(String xml, String... tpm) {
+            defined.put(VM, definition(xml, tpm));
+            scan();
+        }
+
+        void undefine() {
+            defined.remove(VM);
+            scan();
+        }
+
+        /** Returns how many VMs it had to describe. */
+        int scan() {
+            Map<VmId, Hypervisor.Stored> stored = new HashMap<>();
+            defined.forEach((vm, one) -> stored.put(vm, new Hypervisor.Stored("v", digest(one), List.of(), false)));
+            Map<VmId, Scan.Described> described = new HashMap<>();
+            for (VmId vm : core.toDescribe(stored, Set.of(), CELL, ++nowNs)) {
+                Definition one = Objects.requireNonNull(defined.get(vm));
+                var found = new Hypervisor.Description(one, VmProfile.plain("v", 1), List.of(), digest(one), "");
+                described.put(vm, new Scan.Described(found, Map.of(), List.of()));
+            }
+            core.scanned(new Scan(nowNs, CELL, Map.of(), stored, described, Map.of()), nowNs);
+            return described.size();
+        }
+
+        void follow(RecoveryCore peer) {
+            Catalog.Changes changes = peer.catalog().entries().since(0);
+            core.catalog().merge(peer.catalog().bundle(core.catalog().fed(self.equals(H1) ? H2 : H1, changes), null));
+        }
+
+        List<HostId> latest() {
+            return catalog.latestCopies(VM).stream().map(StoredVm.Copy::host).toList();
+        }
+
+        List<Definition> lookUp() {
+            return VmLookup.of(new VmLookup.Request(VM.toString()), core, CELL).matches().stream()
+                    .map(VmLookup.Match::definition)
+                    .toList();
+        }
+    }
+
+    private static String digest(Definition definition) {
+        return Integer.toHexString(definition.persistent().hashCode());
+    }
+
+    private static Definition definition(String xml, String... tpm) {
+        List<Definition.SealedFile> files = Stream.of(tpm)
+                .map(state -> new Definition.SealedFile("/tpm", state))
+                .toList();
+        return new Definition(xml, xml, false, Definition.Extras.NONE.withFirmware(files));
+    }
+
+    private void exchange() {
+        first.follow(second.core);
+        second.follow(first.core);
+    }
+
+    @Test
+    void fiveThousandStoppedVmsAreInNoBeatNoSurveyAndNoEntry() {
+        IntStream.range(0, 5_000).forEach(n -> first.defined.put(new VmId(new UUID(1, n)), definition("a")));
+        for (int scans = 0; scans <= 5_000 / ExaminedVms.AT_ONCE; scans++) {
+            assertThat(first.scan()).isEqualTo(ExaminedVms.AT_ONCE);
+        }
+        assertThat(first.catalog.stopped()).hasSize(5_000);
+        assertThat(first.core.catalog().marks()).isEqualTo(BeatMarks.NONE);
+        assertThat(first.core.surveyed()).isEmpty();
+        assertThat(first.catalog.since(0).vms())
+                .as("what an older coordinator reads")
+                .isEmpty();
+
+        long sequence = first.catalog.sequence();
+        first.nowNs += CoreHost.MINUTE_NS;
+        first.define("new");
+        assertThat(first.catalog.since(sequence).storedVms())
+                .extracting(StoredVm::vm)
+                .containsExactly(VM);
+    }
+
+    @Test
+    void onlyPeersGetTheDefinition() {
+        first.define("vnc-password", "tpm-state");
+        exchange();
+        assertThat(second.lookUp()).containsExactly(definition("vnc-password", "tpm-state"));
+        assertThat(Messages.toMap(second.catalog.since(0)).toString())
+                .contains(VM.toString())
+                .doesNotContain("vnc-password", "tpm-state");
+    }
+
+    @Test
+    void aStopPublishesTheDefinitionBeforeItsDisksAreRead() {
+        CoreHost host = new CoreHost(H1);
+        host.definition = new Definition("live", "edited", false, Definition.Extras.NONE);
+        host.active = new Hypervisor.Active(1, true);
+        host.scan();
+        host.end(Hypervisor.End.STOPPED, false, false);
+        second.follow(host.core);
+        assertThat(second.lookUp()).containsExactly(definition("edited"));
+    }
+
+    @Test
+    void aForgottenVmOfADeadHostStaysDefined() {
+        CoreHost host = new CoreHost(H1);
+        host.definition = definition("a", "tpm");
+        host.active = new Hypervisor.Active(1, true);
+        host.scan();
+        second.follow(host.core);
+        RecoveryCalls.Run run = new RecoveryCalls.Run(VM, host.entry().run());
+        second.core.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, run), CELL);
+        assertThat(second.latest()).containsExactly(H1);
+        assertThat(second.lookUp()).containsExactly(host.definition);
+    }
+
+    @Test
+    void aCopiedDefinitionKeepsTheFirmwareStateAfterTheOriginalIsUndefined() {
+        first.define("a", "tpm");
+        exchange();
+        second.define("a");
+        first.undefine();
+        exchange();
+        second.scan();
+        assertThat(second.latest()).containsExactly(H2);
+        assertThat(second.core.firmwareFor(VM, CELL)).containsExactly(new Definition.SealedFile("/tpm", "tpm"));
+    }
+
+    @Test
+    void anOlderCopyDoesNotBringAnUndefinedVmBack() {
+        first.define("a");
+        second.define("a");
+        exchange();
+        first.define("b");
+        assertThat(first.latest()).containsExactly(H1);
+        first.undefine();
+        exchange();
+        second.scan();
+        assertThat(second.latest()).isEmpty();
+    }
+
+    @Test
+    void anEditOfAnOlderCopyDoesNotReplaceTheLatest() {
+        first.define("a");
+        second.define("a");
+        exchange();
+        first.define("b");
+        exchange();
+        second.define("c");
+        assertThat(second.lookUp()).containsExactlyInAnyOrder(definition("b"), definition("c"));
+    }
+
+    @Test
+    void twoFirmwareStatesDifferAndNeitherIsOverwritten() {
+        first.define("a", "one");
+        exchange();
+        second.define("a", "two");
+        assertThat(second.lookUp()).containsExactlyInAnyOrder(definition("a", "one"), definition("a", "two"));
+        assertThat(second.core.firmwareFor(VM, CELL)).isEmpty();
+    }
+
+    @Test
+    void aDefinitionThatDisappearsAcrossARebootIsHeld() {
+        first.define("a");
+        Libvirt rebooted = new Libvirt(H1, new UUID(0, 2));
+        rebooted.follow(first.core);
+        rebooted.core.remember(first.core.copies());
+        rebooted.scan();
+        assertThat(rebooted.catalog.hold(VM, rebooted.catalog.latestCopies(VM).get(0)))
+                .map(Machine.Hold::code)
+                .contains(Machine.Hold.UNDEFINED);
+    }
+
+    @Test
+    void aHostRefusesToStartAVmThatWasDiscardedInItsAbsence() {
+        first.define("a");
+        exchange();
+        second.core.inquiries().discard(new RecoveryCalls.Run(VM, 0));
+        exchange();
+        first.scan();
+        assertThat(first.latest()).isEmpty();
+        assertThat(first.core.startRefusal(VM, CELL)).isPresent();
+    }
+}
