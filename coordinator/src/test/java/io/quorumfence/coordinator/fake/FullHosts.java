@@ -1,9 +1,12 @@
 package io.quorumfence.coordinator.fake;
 
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.HostUsage;
 import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.JsonObject;
@@ -25,19 +28,27 @@ public final class FullHosts implements AutoCloseable {
 
     public final FakeRecovery recovery;
 
-    private final Rig rig;
+    /** Not the fake agents' lists, which every peer would repeat in its status. */
+    private final Map<VmId, HostId> hosts = new ConcurrentHashMap<>();
+
     private final Map<VmId, HostUsage.Vm> usage = new ConcurrentHashMap<>();
 
     /** The VMs of the second host are db-200, which is large, web-201, app-202 and so on. */
     public FullHosts(Rig rig, int vmsPerHost) {
-        this.rig = rig;
         recovery = new FakeRecovery(rig);
         recovery.migrates = true;
         List<FakeAgent> agents = rig.cell.agents().stream()
                 .sorted(Comparator.comparing(FakeAgent::host))
                 .toList();
-        agents.forEach(agent -> agent.calls.put(
-                RecoveryCalls.POLL, poll -> Optional.of(report(agent, poll, agent.equals(agents.get(0))))));
+        for (FakeAgent agent : agents) {
+            agent.calls.put(RecoveryCalls.POLL, poll -> Optional.of(report(agent, poll)));
+            agent.statusEdit = status -> status.put(
+                    "vms",
+                    vmsOf(agent)
+                            .map(vm -> JsonObject.of(
+                                    "vm", vm.toString(), "name", rig.cell.names.get(vm), "pid", 1, "state", "running"))
+                            .toList());
+        }
         Random random = new Random(1);
         for (int host = 0; host < agents.size(); host++) {
             for (int number = 0; number < vmsPerHost; number++) {
@@ -49,22 +60,30 @@ public final class FullHosts implements AutoCloseable {
                 int cpuPercent = random.nextInt(12) <= host % 4 ? random.nextInt(80, 250) : random.nextInt(20);
                 usage.put(vm, new HostUsage.Vm(vm, sizeMiB * random.nextInt(70, 101) / 100, cpuPercent));
                 rig.cell.names.put(vm, profile.name());
-                rig.cell.run(on, vm);
+                hosts.put(vm, new HostId(on));
             }
         }
     }
 
-    /** Only one agent sends the catalog, which keeps a large cell cheap. */
-    private JsonObject report(FakeAgent agent, JsonObject poll, boolean withCatalog) {
-        RecoveryCalls.Feed feed =
-                recovery.since(withCatalog ? poll.getJsonObject("cursor").getLong("sequence") : Long.MAX_VALUE);
-        feed.changes().vms().stream().filter(entry -> entry.run() > 1).forEach(moved -> {
-            rig.cell.agents().forEach(other -> other.vms().remove(moved.vm()));
-            rig.cell.run(moved.at().host().value(), moved.vm());
-        });
-        List<HostUsage.Vm> vms = List.copyOf(agent.vms()).stream()
-                .flatMap(vm -> Stream.ofNullable(usage.get(vm)))
+    private Stream<VmId> vmsOf(FakeAgent agent) {
+        return hosts.entrySet().stream()
+                .filter(vm -> vm.getValue().equals(agent.host()))
+                .map(Map.Entry::getKey);
+    }
+
+    /** Each agent sends only the entries of its own VMs, which keeps a large cell cheap. */
+    private JsonObject report(FakeAgent agent, JsonObject poll) {
+        RecoveryCalls.Feed whole = recovery.since(poll.getJsonObject("cursor").getLong("sequence"));
+        Catalog.Changes all = whole.changes();
+        List<VmEntry> own = all.vms().stream()
+                .filter(entry -> entry.at().host().equals(agent.host()))
                 .toList();
+        own.forEach(entry -> hosts.put(entry.vm(), agent.host()));
+        RecoveryCalls.Feed feed = new RecoveryCalls.Feed(
+                whole.next(),
+                new Catalog.Changes(own, all.policies(), all.drains(), all.sync(), all.starts(), all.origins()));
+        List<HostUsage.Vm> vms =
+                vmsOf(agent).flatMap(vm -> Stream.ofNullable(usage.get(vm))).toList();
         long usedMiB =
                 SYSTEM_MIB + vms.stream().mapToLong(HostUsage.Vm::residentMiB).sum();
         int cpuPercent =
