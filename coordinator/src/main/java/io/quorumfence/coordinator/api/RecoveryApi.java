@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.api;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.StorageOutlook;
 import io.quorumfence.coordinator.core.VmUuid;
@@ -357,7 +358,7 @@ public final class RecoveryApi {
 
     static void answer(RoutingContext request, Future<?> edit, Supplier<Record> answer) {
         edit.onSuccess(done -> Reply.json(200, answer.get()).send(request))
-                .onFailure(cause -> unavailable("no agent confirmed the change: " + cause.getMessage())
+                .onFailure(cause -> unavailable("no agent confirmed the change: " + Causes.of(cause))
                         .send(request));
     }
 

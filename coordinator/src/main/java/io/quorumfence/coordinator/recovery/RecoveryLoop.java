@@ -218,7 +218,12 @@ public final class RecoveryLoop implements GateListener {
                 planner.catalog()
                         .merge(new Catalog.Changes(
                                 List.of(), edit.policies(), edit.drains(), null, null, edit.origins()));
-                step();
+                try {
+                    step();
+                } catch (RuntimeException bug) {
+                    // The agents have the edit, so its caller must not hear that it failed.
+                    LOG.error("recovery: the planning step after an edit failed", bug);
+                }
             }
         });
     }
