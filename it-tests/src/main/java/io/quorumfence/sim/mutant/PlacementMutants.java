@@ -17,7 +17,7 @@ final class PlacementMutants {
                 of("crashing-vm-stays", "HostOrder", "count(keepsCrashing(vm, host))", "0")
                         .shownBy("crashing-vm-moves-on"),
                 of("balance-outlives-a-host", "Balancer", "!to.equals(vm.at().host())", "false")
-                        .shownBy("drawn-balance-loses-a-host"));
+                        .shownBy("balance-plan-is-outdated"));
     }
 
     private static Mutant of(String name, String type, String find, String replace) {

@@ -2,6 +2,7 @@ package io.quorumfence.sim.script;
 
 import io.quorumfence.coordinator.core.recovery.BalancePlan;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.sim.world.SimCell;
@@ -35,6 +36,11 @@ final class PlacementAttacks {
                         full -> groupMove(full, false)),
                 attack("group-drain-loses-a-host", "the same in a drain", 4, full -> groupMove(full, true)),
                 attack("crashing-vm-moves-on", "one host keeps killing a VM", 3, PlacementAttacks::crashes),
+                attack(
+                        "balance-plan-is-outdated",
+                        "a host that the plan does not use dies",
+                        3,
+                        PlacementAttacks::outdatedPlan),
                 drawn("drawn-failover", "a full host dies", PlacementAttacks::failover),
                 drawn("drawn-drain", "a host dies during a drain", PlacementAttacks::drain),
                 drawn("drawn-balance", "a second balance moves nothing", PlacementAttacks::balance),
@@ -102,6 +108,19 @@ final class PlacementAttacks {
         full.must(full.cell.recovery.migrations == 0, "the VM returns unasked to the host that killed it");
     }
 
+    private static void outdatedPlan(FullCell full) {
+        HostId preferred = full.cell.h(2).id;
+        VmId vm = full.add(1, 512, VmPolicy.ofPlacement(null, null, List.of(preferred), null));
+        full.begin();
+        BalancePlan plan = full.cell.coordinator.planBalance().orElseThrow();
+        full.lose(full.cell.h(3));
+        full.must(!full.cell.coordinator.balance(plan, vm, preferred), "the plan goes on without h3");
+        full.must(
+                full.balance(full.cell.coordinator.planBalance().orElseThrow())
+                        && full.cell.h(2).vms.isRunning(vm),
+                "a new plan does not move the VM");
+    }
+
     private static void failover(FullCell full) {
         full.lose(full.cell.h(1));
         full.vms().forEach(full::mustBeTogether);
@@ -131,21 +150,6 @@ final class PlacementAttacks {
                 () -> lost.powerOff("scripted"));
         full.balance(plan);
         full.cell.run(60_000);
-        for (BalancePlan.Move move : plan.moves()) {
-            VmId vm = move.vms().get(0).vm();
-            boolean isThere = full.cell
-                    .coordinator
-                    .planner()
-                    .catalog()
-                    .vm(vm)
-                    .orElseThrow()
-                    .at()
-                    .host()
-                    .equals(move.to());
-            full.must(
-                    isThere || !full.cell.coordinator.balance(plan, vm, move.to()),
-                    "the plan goes on without " + lost.id);
-        }
     }
 
     private static SimHost anyHost(FullCell full) {
