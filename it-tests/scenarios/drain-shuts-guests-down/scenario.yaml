@@ -10,7 +10,9 @@ vms:
 steps:
   - shell: {on: h1, run: "bash {here}/guests.sh"}
   - await-recovery: {vm: [moves, waits, deaf], is: running, on: h1}
-  - qf: vm policy moves --maintenance restart
+  # With one of two hosts drained, the VMs that run are at risk.
+  - qf: vm policy deaf --accept-risk
+  - qf: vm policy moves --accept-risk --maintenance restart
   - qf: vm policy waits --maintenance stop --no-restart
   - shell: {on: h1, run: virsh suspend moves}
   - qf: {say: plan --drain h1, mentions: ["1 would migrate, 2 would shut down"], within: 20s}

@@ -50,6 +50,7 @@ final class StopAttacks {
                 attack("cell-start-is-quiet", "a new coordinator starts the VMs", StopAttacks::quietStart),
                 attack("cell-shutdown-by-priority", "the VMs differ in priority", StopAttacks::byPriority),
                 attack("cell-shutdown-alone", "the coordinator dies, and an agent restarts", StopAttacks::alone),
+                attack("cell-shutdown-in-manual-mode", "recovery restarts no failed VM", StopAttacks::manual),
                 attack("cell-shutdown-relayed", "only one agent gets the order", StopAttacks::relayed),
                 attack("cell-shutdown-stubborn-guest", "the first guest ignores it", StopAttacks::stubborn),
                 attack("cell-shutdown-with-storage", "the storages end with the first host", StopAttacks::storage),
@@ -185,6 +186,17 @@ final class StopAttacks {
         mustHaveStoppedInOrder();
         coordinator = recovery.startCoordinator();
         mustComeBackHome();
+    }
+
+    private void manual() {
+        shutDown();
+        mustPowerOff(30_000);
+        coordinator.kill();
+        recovery.mode = RecoverySettings.Mode.MANUAL;
+        coordinator = recovery.startCoordinator();
+        mustComeBackHome();
+        cell.h(1).vms.crash(VM);
+        cell.mustHaveStarted(3, 20_000);
     }
 
     private void relayed() {

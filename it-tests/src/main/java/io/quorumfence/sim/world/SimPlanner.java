@@ -43,8 +43,7 @@ public final class SimPlanner {
         this.recovery = recovery;
         gate = new SimCoordinator(cell, place, 120_000, 0);
         gate.serve(this::stepSoon);
-        RecoverySettings settings =
-                RecoverySettings.standard(RecoverySettings.Mode.RESTART).with(recovery.moves);
+        RecoverySettings settings = RecoverySettings.standard(recovery.mode).with(recovery.moves);
         planner = new Planner(cell.host(0).config.cell(), settings, process, false);
         cell.time.after(cell.upTo(TICK_NS), this::tick);
     }

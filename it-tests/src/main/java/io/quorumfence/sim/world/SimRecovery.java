@@ -42,6 +42,8 @@ public final class SimRecovery {
     /** The settings of the coordinators that start from now on. */
     public RecoverySettings.Moves moves = RecoverySettings.Moves.NONE;
 
+    public RecoverySettings.Mode mode = RecoverySettings.Mode.RESTART;
+
     /** Migrations that agents have taken on. */
     public int migrations;
 

@@ -128,9 +128,6 @@ final class MaintenanceStops {
 
     /** Why recovery could not stop the VM, or not start it again. */
     private static Optional<String> objection(Pass pass, VmEntry entry) {
-        if (pass.settings.mode() != RecoverySettings.Mode.RESTART) {
-            return Optional.of("nothing would start it again while recovery.mode is manual");
-        }
         if (pass.facts.ignored().contains(entry.vm())) {
             return Optional.of("nothing would start it again while its class is ignore");
         }

@@ -186,7 +186,9 @@ final class Pass {
     Optional<VmEntry> toStart(VmId vm) {
         return Optional.ofNullable(requested.get(vm))
                 .map(RequestedStart::entry)
-                .or(() -> catalog.vm(vm).filter(any -> settings.mode() == RecoverySettings.Mode.RESTART));
+                .or(() -> catalog.vm(vm)
+                        .filter(entry ->
+                                settings.mode() == RecoverySettings.Mode.RESTART || PlannedStop.owesStart(entry)));
     }
 
     /** Its request has judged its definition, which the catalog's entry does not describe. */
