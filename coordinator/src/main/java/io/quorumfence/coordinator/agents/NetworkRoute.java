@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.agents;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -48,7 +49,7 @@ public final class NetworkRoute {
         boolean triesFirst = current != 0 && System.nanoTime() - firstTriedNs >= RETURN_NS;
         Call<T> call = new Call<>(attempt);
         call.hedge(triesFirst ? 0 : current, Math.min(2 * patienceMs, Math.max(patienceMs, 2 * latestMs)));
-        return call.result.future();
+        return onThisContext(call.result.future());
     }
 
     /**
@@ -59,7 +60,13 @@ public final class NetworkRoute {
         Call<T> call = new Call<>(attempt);
         unanswered.add(call);
         call.send(current);
-        return call.result.future().andThen(done -> unanswered.remove(call));
+        return onThisContext(call.result.future().andThen(done -> unanswered.remove(call)));
+    }
+
+    /** A future without a context times out on a thread of Netty's, and its caller would go on there. */
+    private static <T> Future<T> onThisContext(Future<T> result) {
+        Context context = Vertx.currentContext();
+        return context == null ? result : Future.fromCompletionStage(result.toCompletionStage(), context);
     }
 
     /** One request, and its attempts by the position of their address. */

@@ -9,7 +9,11 @@ import io.vertx.core.Vertx;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +33,23 @@ class NetworkRouteTest {
         asked.add(address);
         answers.add(Promise.promise());
         return answers.get(answers.size() - 1).future();
+    }
+
+    @Test
+    void aTimeoutIsDeliveredOnTheCallersEventLoop() throws Exception {
+        CompletableFuture<List<Boolean>> stayed = new CompletableFuture<>();
+        vertx.runOnContext(any -> {
+            Thread loop = Thread.currentThread();
+            Function<String, Future<Boolean>> silent =
+                    address -> Promise.<Boolean>promise().future();
+            Future.all(Stream.of(route.read(silent), route.send(silent))
+                            .map(call -> call.timeout(200, TimeUnit.MILLISECONDS)
+                                    .otherwise(late -> loop.equals(Thread.currentThread())))
+                            .toList())
+                    .onSuccess(all -> stayed.complete(all.list()));
+        });
+
+        assertThat(stayed.get(30, TimeUnit.SECONDS)).containsExactly(true, true);
     }
 
     @Test
