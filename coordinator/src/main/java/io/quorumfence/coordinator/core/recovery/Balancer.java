@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /**
@@ -101,8 +102,10 @@ final class Balancer {
                 attempt.accept(
                         unit,
                         unit.vms.stream()
-                                .flatMap(vm ->
-                                        breaches(vm).map(why -> unit.vms.size() == 1 ? why : vm.name() + ": " + why))
+                                .flatMap(vm -> breaches(vm)
+                                        .map(why -> unit.vms.size() == 1
+                                                ? why
+                                                : why.replaceFirst("^it ", Matcher.quoteReplacement(vm.name() + " "))))
                                 .findFirst()
                                 .orElse("it prefers that host"));
             }
