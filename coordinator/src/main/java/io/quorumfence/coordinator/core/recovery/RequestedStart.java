@@ -133,7 +133,8 @@ final class RequestedStart {
         VmEntry entry = copy.map(one -> asEntry(pass, one))
                 .or(() -> pass.catalog.vm(vm))
                 .orElseThrow();
-        request.refusal().ifPresent(why -> withdraw(why + ". If it is not, repeat the command with --force"));
+        request.refusal()
+                .ifPresent(why -> withdraw(why + ". A start would ruin that image. If nobody needs it, add --force"));
         if (pass.requested.values().stream().anyMatch(other -> mustFollow(pass, entry, other.entry()))) {
             request.advances("a VM with one of its disks, or of its keep-together group, starts first");
         } else if (failure.isEmpty()) {

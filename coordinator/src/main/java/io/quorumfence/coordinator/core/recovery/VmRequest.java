@@ -16,7 +16,9 @@ import java.util.concurrent.TimeUnit;
 /** An operator's request to start one VM or to move its definition, and how far it has come. */
 public final class VmRequest {
     /** Longer than a host takes to look for the VM's files again. */
-    static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long OWN_HOST_NS = TimeUnit.SECONDS.toNanos(15);
 
     /**
      * What the operator has asked for.
@@ -119,7 +121,11 @@ public final class VmRequest {
     /** Whether every host has answered, or has had its time. The fastest host must not get the VM for that alone. */
     boolean isAnswered(Pass pass) {
         Optional<StoredVm.Copy> copy = copy(pass.catalog);
-        return pass.nowNs - askedNs >= SETTLE_NS
+        // Its own host may have an edit to publish.
+        boolean awaitsOwnHost = copy.map(StoredVm.Copy::host)
+                .filter(host -> pass.supports(host, Capability.INVENTORY) && !answers.containsKey(host))
+                .isPresent();
+        return pass.nowNs - askedNs >= (awaitsOwnHost ? OWN_HOST_NS : SETTLE_NS)
                 || pass.reports.keySet().stream()
                         .filter(host -> pass.supports(host, Capability.INVENTORY))
                         .allMatch(host -> answers.containsKey(host)

@@ -5,11 +5,13 @@ import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.DiskUsers;
 import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.InventoryCalls.Answer;
 import io.quorumfence.model.recovery.InventoryCalls.Inquiry;
 import io.quorumfence.model.recovery.InventoryCalls.Source;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.StoredVm;
@@ -159,6 +161,19 @@ public final class Inquiries {
                 ejected,
                 isOwn && source.profile().resumes(),
                 false);
+    }
+
+    /** Names a stopped VM whose image lies on one of this VM's disks. It may be where no search for overlays looks. */
+    Optional<String> linkedClone(VmEntry template) {
+        List<String> disks = Objects.requireNonNull(template.machine()).disks();
+        return entries.stopped().stream()
+                .flatMap(vm -> entries.described(vm).stream())
+                .filter(other -> Objects.requireNonNull(other.machine()).parts().stream()
+                        .anyMatch(part -> part.use() == Part.Use.BACKING && disks.contains(part.need())))
+                .filter(other ->
+                        DiskUsers.clashesBetween(template, other).findAny().isPresent())
+                .map(other -> "the image of VM " + other.profile().name() + " is a newer overlay of one of its disks")
+                .findFirst();
     }
 
     private boolean isStoredHere(VmId vm, Copy copy) {

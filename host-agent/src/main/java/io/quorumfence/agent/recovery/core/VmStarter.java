@@ -206,6 +206,12 @@ public final class VmStarter {
             }
             return end(order, why, nowNs);
         }
+        InventoryCalls.Source source = order.source();
+        Optional<String> clone = source == null || source.force() ? Optional.empty() : inquiries.linkedClone(job.entry);
+        if (source != null && clone.isPresent()) {
+            inquiries.refuse(source, clone.get());
+            return end(order, clone.get(), nowNs);
+        }
         return new StartStep.Redeem(0);
     }
 
@@ -334,6 +340,11 @@ public final class VmStarter {
                                 entry,
                                 self,
                                 other -> (other.state() == VmEntry.State.RUNNING && !acts.isDown(other, cell))
+                                        || (order.source() != null
+                                                && other.state() != VmEntry.State.STOPPED
+                                                && catalog.entries()
+                                                        .policy(other)
+                                                        .restartOrDefault())
                                         || (jobs.starting.contains(other.vm())
                                                 && other.vm().compareTo(vm) < 0)));
     }

@@ -59,7 +59,7 @@ record DomainStart(LibvirtClient connection, Backups backups, FirmwareHome firmw
         }
     }
 
-    /** The autostart comes last, so that a host which fails meanwhile does not boot a VM without its firmware state. */
+    /** The autostart follows the firmware state, or a host that fails in between would boot the VM without it. */
     void receive(Launch launch) throws LibvirtException, IOException {
         VmId vm = launch.vm();
         Definition.Extras extras = launch.definition().extrasOrNone();

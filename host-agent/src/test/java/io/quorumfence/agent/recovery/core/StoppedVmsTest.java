@@ -12,7 +12,9 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmProfile;
@@ -40,6 +42,7 @@ class StoppedVmsTest {
         final RecoveryCore core;
         final Catalog catalog;
         final Map<VmId, Definition> defined = new HashMap<>();
+        final Map<VmId, List<Part>> parts = new HashMap<>();
         long nowNs;
 
         Libvirt(HostId self, UUID boot) {
@@ -65,7 +68,8 @@ class StoppedVmsTest {
             Map<VmId, Scan.Described> described = new HashMap<>();
             for (VmId vm : core.toDescribe(stored, Set.of(), CELL, ++nowNs)) {
                 Definition one = Objects.requireNonNull(defined.get(vm));
-                var found = new Hypervisor.Description(one, VmProfile.plain("v", 1), List.of(), digest(one), "");
+                var found = new Hypervisor.Description(
+                        one, VmProfile.plain("v", 1), parts.getOrDefault(vm, List.of()), digest(one), "");
                 described.put(vm, new Scan.Described(found, Map.of(), List.of()));
             }
             core.scanned(new Scan(nowNs, CELL, Map.of(), stored, described, Map.of()), nowNs);
@@ -225,5 +229,30 @@ class StoppedVmsTest {
         first.scan();
         assertThat(first.latest()).isEmpty();
         assertThat(first.core.startRefusal(VM, CELL)).isPresent();
+    }
+
+    @Test
+    void theTemplateOfAStoppedCloneStartsOnlyByForce() {
+        VmId clone = new VmId(new UUID(1, 1));
+        List<String> ids = List.of("export nas:/base");
+        first.parts.put(VM, List.of(new Part("path /base", Part.Use.DISK, ids)));
+        first.parts.put(clone, List.of(new Part("path /base", Part.Use.BACKING, ids)));
+        first.defined.put(clone, definition("clone"));
+        first.define("template");
+        first.core.inquiries().ask(new InventoryCalls.Inquiry("i", VM, null), first.nowNs);
+        long version = first.catalog.latestCopies(VM).get(0).version();
+        for (boolean force : List.of(false, true)) {
+            var order = new RecoveryCalls.Start(
+                    VM, 0, force ? 2 : 1, null, new InventoryCalls.Source("i", H1, version, version, force));
+            first.core.starter().order(order, CELL);
+            assertThat(first.core
+                            .starter()
+                            .checked(
+                                    order,
+                                    Map.of("path /base", Part.Sight.present(ids)),
+                                    Optional.empty(),
+                                    first.nowNs))
+                    .isInstanceOf(force ? StartStep.Redeem.class : StartStep.Done.class);
+        }
     }
 }
