@@ -26,7 +26,9 @@ final class PlacementBench implements Callable<Integer> {
     private static final int WARM_UP_ROUNDS = 6;
     private static final int ROUNDS = 5;
 
-    /** Free GiB on each host. A lost host's VMs need 8 GiB of each other host: plenty, barely enough, and too little. */
+    /**
+     * Free GiB on each host. A lost host's VMs need 8 GiB of each other host: plenty, barely enough, and too little.
+     */
     private static final List<Integer> FREE_GIB = List.of(64, 9, 7);
 
     @Option(names = "--against", paramLabel = "DIR", required = true, description = "A built checkout of 0.4 or later")

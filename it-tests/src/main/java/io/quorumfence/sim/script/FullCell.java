@@ -59,7 +59,9 @@ final class FullCell {
         firstHosts.put(vm, host);
     }
 
-    /** Fills each host to between 30 and 95 % with VMs of drawn sizes, priorities and rules. They may break the rules. */
+    /**
+     * Fills each host to between 30 and 95 % with VMs of drawn sizes, priorities and rules. They may break the rules.
+     */
     void draw() {
         for (int host = 1; host <= hosts().size(); host++) {
             long leftMiB = ROOM_MIB * random.nextInt(30, 96) / 100 - 1_024;
@@ -84,7 +86,9 @@ final class FullCell {
         };
     }
 
-    /** Lets the agents publish the VMs. From then on, no host may be overfilled and no VM placed against a strict rule. */
+    /**
+     * Lets the agents publish the VMs. From then on, no host may be overfilled and no VM placed against a strict rule.
+     */
     void begin() {
         cell.run(7_000);
         cell.stage.cell.gated = true;

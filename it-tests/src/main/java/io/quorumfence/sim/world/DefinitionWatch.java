@@ -20,7 +20,9 @@ final class DefinitionWatch {
         history = recovery.history;
     }
 
-    /** While a request to start a VM is open, its owner's last stop does not count. An undefine or an edit still does. */
+    /**
+     * While a request to start a VM is open, its owner's last stop does not count. An undefine or an edit still does.
+     */
     void requested(VmRequest request) {
         requests.add(request);
     }

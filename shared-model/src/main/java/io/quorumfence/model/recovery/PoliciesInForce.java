@@ -9,7 +9,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Joins a catalog's policy rows and a VM's metadata into one policy, and splits a policy into rows. Not thread-safe. */
+/**
+ * Joins a catalog's policy rows and a VM's metadata into one policy, and splits a policy into rows. Not thread-safe.
+ */
 final class PoliciesInForce {
     private record Joined(VmEntry entry, long rowsChangedAt, VmPolicy policy) {}
 

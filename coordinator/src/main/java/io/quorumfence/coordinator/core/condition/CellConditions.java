@@ -178,9 +178,7 @@ public final class CellConditions {
         tracker.close(view, vms);
         runs.next(view, catalog, vms);
         raised.addAll(planned.overdue(view, tracker.all(), catalog, nowMs));
-        recovery.map(Planner::breakingRules)
-                .filter(broken -> !broken.isEmpty())
-                .ifPresent(broken -> raised.add(PlannedVms.ruleAlert(broken)));
+        recovery.flatMap(PlannedVms::ruleAlert).ifPresent(raised::add);
         stall.next(view, tracker.all(), raised, nowMs);
         List<Alert> alerts = stall.without(raised).stream().filter(isShown).toList();
         Map<HostId, HostCondition> hosts = hosts(view, recovery, vms.values(), alerts);

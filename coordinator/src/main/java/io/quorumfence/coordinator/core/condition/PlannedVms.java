@@ -16,6 +16,7 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The planner's outlooks as the API shows them. */
@@ -41,15 +42,12 @@ public final class PlannedVms {
                 nextStep);
     }
 
-    static Alert ruleAlert(List<String> names) {
+    static Optional<Alert> ruleAlert(Planner planner) {
         AlertCode code = AlertCode.PLACEMENT_RULE;
-        return new Alert(
-                code.code(),
-                "A strict placement rule is broken for " + Phrases.some(names) + ".",
-                code.remedy(),
-                null,
-                List.of(),
-                List.of());
+        return Optional.of(planner.breakingRules())
+                .filter(names -> !names.isEmpty())
+                .map(names -> "A strict placement rule is broken for " + Phrases.some(names) + ".")
+                .map(text -> new Alert(code.code(), text, code.remedy(), null, List.of(), List.of()));
     }
 
     public static List<PlannedVm> of(List<VmOutlook> outlooks, Catalog catalog) {

@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /**
- * Plans the migrations that restore the rules, make each host's loss fit and even out the load. No move for a later goal
- * harms an earlier one. It goes on until it finds no move, so that a second run finds none either.
+ * Plans the migrations that restore the rules, make each host's loss fit and even out the load. No move for a later
+ * goal harms an earlier one. It goes on until it finds no move, so that a second run finds none either.
  */
 final class Balancer {
     /** Each search gives up after this much {@link TrialCell#work}. A clock would make the plan differ between runs. */
@@ -58,7 +58,9 @@ final class Balancer {
                         .findFirst());
     }
 
-    /** Checks the next move of a plan against the cell as it is now. The result is that of {@link RequestedMove#plan}. */
+    /**
+     * Checks the next move of a plan against the cell as it is now. The result is that of {@link RequestedMove#plan}.
+     */
     static List<VmOutlook> next(Pass pass, List<VmOutlook> outlooks, VmEntry vm, HostId to, List<HostId> hosts) {
         return obstacle(pass, outlooks)
                 .or(() -> Optional.of("the hosts in service have changed since the plan")

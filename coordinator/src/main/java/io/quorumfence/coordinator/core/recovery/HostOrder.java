@@ -32,7 +32,10 @@ final class HostOrder {
         this.failed = failed;
     }
 
-    /** Not degraded and without refusals, then without crashes of this VM, then with quick storage, then the one to retry. */
+    /**
+     * Not degraded and without refusals, then without crashes of this VM, then with quick storage, then the one to
+     * retry.
+     */
     long trouble(Demand demand, Subject vm, HostId host, HostFindings report) {
         VmEntry entry = demand.entry();
         return inOrder(

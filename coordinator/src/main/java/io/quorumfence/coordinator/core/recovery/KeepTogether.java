@@ -59,7 +59,10 @@ enum KeepTogether implements PlacementRule {
         return "keep-together group " + Phrases.some(vm.policy().togetherOrDefault());
     }
 
-    /** For each VM that has the rule, all VMs that it must share a host with, itself included. Groups that overlap merge. */
+    /**
+     * For each VM that has the rule, all VMs that it must share a host with, itself included. Groups that overlap
+     * merge.
+     */
     static Map<VmId, List<Subject>> groups(List<Subject> vms) {
         Map<String, List<Subject>> byName = new HashMap<>();
         vms.forEach(vm -> vm.policy()

@@ -57,7 +57,9 @@ final class LossFit {
         return neededMiB > freeMiB ? HOPELESS : stranded(lost, vms).size();
     }
 
-    /** One migration changes little, so the destinations of the previous plan are tried first, which is much quicker. */
+    /**
+     * One migration changes little, so the destinations of the previous plan are tried first, which is much quicker.
+     */
     private List<VmEntry> stranded(HostId lost, List<VmEntry> vms) {
         Map<VmId, HostId> found = trial.place(vms.stream()
                 .map(entry -> Demand.elsewhere(entry, VmFailure.Kind.START, lost)

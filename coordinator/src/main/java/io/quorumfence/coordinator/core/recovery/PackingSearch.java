@@ -47,7 +47,9 @@ final class PackingSearch {
         return tries;
     }
 
-    /** False if the tries are used up, or the items of some size and above need more than the gaps that could hold one. */
+    /**
+     * False if the tries are used up, or the items of some size and above need more than the gaps that could hold one.
+     */
     boolean mayFit(List<Item> items) {
         if (items.size() > ITEMS_MAX || tries >= TRIES_PER_BATCH) {
             return false;

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class UsageMeter {
     private static final double SMOOTHING_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** The columns of {@code /proc/stat} up to the stolen time. The guests' time, which follows, is in the first two. */
+    /**
+     * The columns of {@code /proc/stat} up to the stolen time. The guests' time, which follows, is in the first two.
+     */
     private static final int COLUMNS = 8;
 
     private static final int IDLE = 3;
