@@ -134,7 +134,8 @@ final class RequestedStart {
                 .or(() -> pass.catalog.vm(vm))
                 .orElseThrow();
         request.refusal()
-                .ifPresent(why -> withdraw(why + ". A start would ruin that image. If nobody needs it, add --force"));
+                .ifPresent(
+                        why -> withdraw(why + ". A start would ruin that image. If you do not need it, add --force"));
         if (pass.requested.values().stream().anyMatch(other -> mustFollow(pass, entry, other.entry()))) {
             request.advances("a VM with one of its disks, or of its keep-together group, starts first");
         } else if (failure.isEmpty()) {
