@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { inBrowser } from "./browser.js";
 
-await inBrowser(async ({ page, panel, open, screenshot, onPhone, act }) => {
+function shortcuts({ page, panel, open }) {
   const host = (name) => panel("Memory and CPU").getByRole("listitem", { name, exact: true });
   const dialog = page.getByRole("dialog");
   const signIn = async (token) => {
@@ -13,7 +13,10 @@ await inBrowser(async ({ page, panel, open, screenshot, onPhone, act }) => {
     await open("VMs");
     await page.getByRole("searchbox").fill(text);
   };
+  return { host, dialog, signIn, search };
+}
 
+async function looks({ page, panel, open, screenshot, onPhone, act, host, dialog, signIn }) {
   await signIn(process.env.OPERATE_TOKEN);
   await host("kvm4")
     .getByText(/\d+ % of 64 CPUs/)
@@ -50,7 +53,9 @@ await inBrowser(async ({ page, panel, open, screenshot, onPhone, act }) => {
   await page.emulateMedia({ colorScheme: "dark" });
   await screenshot("full-hosts-stranded");
   await page.emulateMedia({ colorScheme: "light" });
+}
 
+async function moves({ page, panel, open, screenshot, onPhone, act, host, dialog, signIn, search }) {
   await search("web-201");
   await act("Edit policy web-201", "Saved.", () => dialog.getByLabel("Keep-apart groups").fill("shop"));
   await search("rule broken");
@@ -85,4 +90,10 @@ await inBrowser(async ({ page, panel, open, screenshot, onPhone, act }) => {
   await signIn(process.env.OPERATE_TOKEN);
   await act("Return VMs to kvm1", "Accepted.", () => dialog.getByText("away-2").waitFor());
   await host("kvm1").getByText("92 VMs").waitFor();
+}
+
+await inBrowser(async (tools) => {
+  const all = { ...tools, ...shortcuts(tools) };
+  await looks(all);
+  await moves(all);
 });
