@@ -7,6 +7,8 @@ export function useRoute(): { view: string; query: URLSearchParams } {
     useEffect(() => {
         const changed = () => setHash(location.hash);
         addEventListener("hashchange", changed);
+        // An effect runs after the paint, and a link may have been followed by then.
+        changed();
         return () => removeEventListener("hashchange", changed);
     }, []);
     const [view, query] = hash.slice(1).split("?");

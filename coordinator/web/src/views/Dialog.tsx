@@ -71,7 +71,7 @@ export function Signature({ viewer, needsReason }: { viewer: Viewer; needsReason
 export function Result({ busy, done, error }: Outcome) {
     return (
         <div role="alert" class="text">
-            {busy && <p class="notice plain">Waiting for the answer…</p>}
+            {busy && <div class="notice plain">Waiting for the answer…</div>}
             {error && <p class="notice bad">{error}</p>}
             {done && <p class="notice good">{done}</p>}
         </div>
