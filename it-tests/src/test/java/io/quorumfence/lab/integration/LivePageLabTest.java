@@ -84,7 +84,8 @@ class LivePageLabTest {
                     ld -m elf_i386 -Ttext 0x7c00 --oformat binary -o /qf/vm/shop.img /tmp/guest.o
                     truncate -s 1M /qf/vm/shop.img
                     small-vm.sh shop fe000000-0000-4000-8000-000000000001 /qf/vm/shop.img |
-                        sed 's/qcow2/raw/; s,</os>,&<features><acpi/></features>,' >/tmp/vm.xml; virsh define /tmp/vm.xml
+                        sed 's/qcow2/raw/; s,</os>,&<features><acpi/></features>,' >/tmp/vm.xml
+                        virsh define /tmp/vm.xml
                     """);
             run(cell, "h1", "bare-xml.sh twin 2 >/tmp/vm.xml; virsh define /tmp/vm.xml");
             run(cell, "h2", "bare-xml.sh twin 2 | sed 's/>32</>48</' >/tmp/vm.xml; virsh define /tmp/vm.xml");

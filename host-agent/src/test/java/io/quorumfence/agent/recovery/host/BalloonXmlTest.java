@@ -28,7 +28,9 @@ class BalloonXmlTest {
         String xml = """
                 <domain type='test'><name>balloon</name><memory unit='GiB'>1</memory>
                 <currentMemory unit='MiB'>%d</currentMemory><os><type>hvm</type></os>
-                %s<devices><memballoon model='%s'/>%s</devices></domain>""".formatted(currentMiB, settings, model, device);
+                %s
+                <devices><memballoon model='%s'/>%s</devices></domain>
+                """.formatted(currentMiB, settings, model, device);
         return Libvirt.once(
                 "test:///default",
                 client -> Libvirt.using(client.domainDefineXML(xml), Domain::free, domain -> {
