@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** One run of the placement operation. It turns demands into the items of a {@link Packing}, and reserves nothing. */
 final class Batch {
@@ -81,15 +82,25 @@ final class Batch {
             if (admit(
                     group,
                     host -> cell.memory(host).fits(all, false)
-                            && !placer.keepsCrashing(group, host)
+                            && !placer.keepsFailing(group, host)
                             && partners.stream()
                                     .allMatch(vm -> placer.objection(vm.entry(), VmFailure.Kind.MIGRATION, host)
                                             .isEmpty()))) {
                 return;
             }
         }
-        if (!admit(group, host -> true)) {
-            group.forEach(demand -> unplaced.put(demand.vm(), group));
+        if (admit(group, host -> true)) {
+            return;
+        }
+        Map<HostId, List<Demand>> parts = group.stream()
+                .collect(Collectors.groupingBy(
+                        demand -> demand.entry().at().host(), LinkedHashMap::new, Collectors.toList()));
+        // A group that was split before the failure restarts in its parts if it fits nowhere as a whole.
+        boolean restartsSplit = parts.size() > 1 && group.get(0).move() == VmFailure.Kind.START;
+        for (List<Demand> part : restartsSplit ? parts.values() : List.of(group)) {
+            if (!restartsSplit || !admit(part, host -> true)) {
+                part.forEach(demand -> unplaced.put(demand.vm(), part));
+            }
         }
     }
 

@@ -57,6 +57,10 @@ record Demand(
         return new Demand(entry, move, among, isOwn, refusals, host);
     }
 
+    int refusalsBy(HostId host) {
+        return refusals.getOrDefault(host, 0) + entry.failuresOn(host, VmFailure.Kind.REFUSED);
+    }
+
     VmId vm() {
         return entry.vm();
     }

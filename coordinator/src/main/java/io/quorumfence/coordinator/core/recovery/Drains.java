@@ -211,6 +211,9 @@ final class Drains {
         if (Aborts.barEvacuation(pass, entry)) {
             return "qf vm retry " + entry.profile().name() + " tries its migration again";
         }
+        if (isHeldByGroup(pass, entry)) {
+            return "another VM of its keep-together group cannot migrate";
+        }
         return check.grade() == Vitals.Grade.LASTING
                 ? "no host that is known to be better off can take the VM"
                 : "VMs leave once that has lasted 30 s";
@@ -228,7 +231,8 @@ final class Drains {
             if (!pass.placer.vitals(source).isOutdoneBy(all)) {
                 continue;
             }
-            List<VmEntry> affected = pass.inOrder(entry -> entry.at().host().equals(source) && mayLeave(pass, entry));
+            List<VmEntry> affected = pass.inOrder(
+                    entry -> entry.at().host().equals(source) && mayLeave(pass, entry) && !isHeldByGroup(pass, entry));
             Map<VmId, HostId> refuges = pass.placer.choose(
                     affected.stream().map(entry -> refuge(pass, entry)).toList());
             for (VmEntry entry : affected) {
@@ -243,6 +247,17 @@ final class Drains {
                 }
             }
         }
+    }
+
+    /** Whether its keep-together group is whole, and has a VM that cannot leave. */
+    private static boolean isHeldByGroup(Pass pass, VmEntry entry) {
+        List<VmEntry> group = pass.withPartners(entry);
+        return group.stream()
+                        .allMatch(vm -> pass.placer
+                                .cell
+                                .hostOf(vm.vm())
+                                .equals(Optional.of(entry.at().host())))
+                && group.stream().skip(1).anyMatch(vm -> !canMigrate(pass, vm));
     }
 
     /** Asks for a host on which the VM, or another of its keep-together group, is known to be better off. */
@@ -267,11 +282,13 @@ final class Drains {
         }
     }
 
-    /** A guest that has panicked or hangs is reset first. */
     private static boolean mayLeave(Pass pass, VmEntry entry) {
-        return pass.runs(entry)
-                && !pass.outlooks.containsKey(entry.vm())
-                && !pass.facts.ignored().contains(entry.vm())
+        return pass.runs(entry) && !pass.outlooks.containsKey(entry.vm()) && canMigrate(pass, entry);
+    }
+
+    /** A guest that has panicked or hangs is reset first. */
+    private static boolean canMigrate(Pass pass, VmEntry entry) {
+        return !pass.facts.ignored().contains(entry.vm())
                 && !MaintenanceStops.applyTo(pass.catalog, entry)
                 && pass.ailing(entry).isEmpty()
                 && !Aborts.barEvacuation(pass, entry);

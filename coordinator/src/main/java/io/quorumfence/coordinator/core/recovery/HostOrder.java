@@ -39,12 +39,16 @@ final class HostOrder {
     long trouble(Demand demand, Subject vm, HostId host, HostFindings report) {
         VmEntry entry = demand.entry();
         return inOrder(
-                demand.refusals().getOrDefault(host, 0)
-                        + entry.failuresOn(host, VmFailure.Kind.REFUSED)
+                demand.refusalsBy(host)
                         + REFUSALS_PER_FAULT * report.vitals.faults(entry).size(),
                 count(keepsCrashing(vm, host)),
                 count(report.isSlowFor(entry)),
                 count(entry.failuresOn(host, demand.move()) + entry.failuresOn(host, VmFailure.Kind.IMAGE_LOCK) == 0));
+    }
+
+    /** The part of a {@link #trouble} that may keep the VM from working: faults, refusals and crashes. */
+    static long harm(long trouble) {
+        return trouble >> (2 * BITS_PER_REASON);
     }
 
     /** Without a recent failure, then preferred, then the VM's own, then with everything that the VM can use. */

@@ -46,6 +46,9 @@ final class Packing {
         /** A search must leave it alone on its host among the VMs of its spread groups. */
         boolean mustSpread;
 
+        /** It makes room for a later item only on a host where it works as well as on its first one. */
+        private long harmMax = Long.MAX_VALUE;
+
         private final IntFunction<Optional<Option>> check;
         private final Map<Integer, Optional<Option>> checked = new HashMap<>();
         private final int hosts;
@@ -76,8 +79,8 @@ final class Packing {
             return option.neighbours + countOn(option.host, spreadFrom);
         }
 
-        boolean hasRivalOn(int index) {
-            return countOn(index, rivals) > 0;
+        boolean accepts(Option option) {
+            return HostOrder.harm(option.trouble) <= harmMax && countOn(option.host, rivals) == 0;
         }
 
         private static int countOn(int index, List<Item> others) {
@@ -109,6 +112,7 @@ final class Packing {
         Optional<Option> best = best(item);
         best.ifPresent(option -> put(item, option.host));
         if (best.isPresent() || (!item.options().isEmpty() && (rearrange(this::restoreEarlierPlan) || repack()))) {
+            item.harmMax = HostOrder.harm(chosen(item).trouble);
             return true;
         }
         admitted.remove(admitted.size() - 1);
@@ -213,7 +217,7 @@ final class Packing {
     }
 
     private boolean fits(Item item, Option option) {
-        return memory[option.host].fits(item.need, option.isOwn) && !item.hasRivalOn(option.host);
+        return memory[option.host].fits(item.need, option.isOwn) && item.accepts(option);
     }
 
     private long roomMiB(Item item, Option option) {

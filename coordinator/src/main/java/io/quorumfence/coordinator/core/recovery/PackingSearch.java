@@ -154,7 +154,7 @@ final class PackingSearch {
     /** The VMs start in another order than this one, so a host that gets a stranger must stay within its limit. */
     private boolean fits(Item item, Option option) {
         int host = option.host();
-        if (!memory[host].fits(item.need, option.isOwn() && strangers[host] == 0) || item.hasRivalOn(host)) {
+        if (!memory[host].fits(item.need, option.isOwn() && strangers[host] == 0) || !item.accepts(option)) {
             return false;
         }
         for (Item other : item.spreadFrom) {

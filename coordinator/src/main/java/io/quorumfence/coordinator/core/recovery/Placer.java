@@ -121,13 +121,15 @@ final class Placer {
         return partners.isEmpty()
                 ? List.of()
                 : cell.hostsOf(partners).stream()
-                        .filter(host -> groupObjection(group, host).isEmpty() && !keepsCrashing(group, host))
+                        .filter(host -> groupObjection(group, host).isEmpty() && !keepsFailing(group, host))
                         .toList();
     }
 
-    boolean keepsCrashing(List<Demand> group, HostId host) {
+    /** Whether the host keeps refusing or killing one of the VMs. */
+    boolean keepsFailing(List<Demand> group, HostId host) {
         return group.stream()
-                .anyMatch(demand -> order.keepsCrashing(traits(demand.entry()).vm(), host));
+                .anyMatch(demand -> demand.refusalsBy(host) >= TRIES_PER_HOST
+                        || order.keepsCrashing(traits(demand.entry()).vm(), host));
     }
 
     /** Whether the VMs of its keep-together group that have this host, or none, could join the rest elsewhere. */

@@ -23,7 +23,12 @@ final class RequestedMove {
         for (VmEntry entry : group) {
             Optional<String> obstacle = Optional.ofNullable(pass.outlooks.get(entry.vm()))
                     .map(moving -> "it is already migrating to " + moving.destination())
-                    .or(() -> stays ? Optional.empty() : Returns.immobility(pass, entry));
+                    .or(() -> stays ? Optional.empty() : Returns.immobility(pass, entry))
+                    .or(() -> Optional.of("its maintenance policy rules a migration out")
+                            .filter(any -> !stays
+                                    && !entry.vm().equals(vm.vm())
+                                    && !wanted.equals(Optional.of(entry.at().host()))
+                                    && MaintenanceStops.applyTo(pass.catalog, entry)));
             if (obstacle.isPresent()) {
                 return refused(
                         vm,

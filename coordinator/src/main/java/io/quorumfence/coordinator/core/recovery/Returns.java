@@ -67,6 +67,7 @@ final class Returns {
         Map<VmId, HostId> placed = pass.placer.choose(ready.stream()
                 .filter(entry -> leftBehind(pass, entry, due).isEmpty())
                 .map(entry -> Demand.migration(entry).backTo(Objects.requireNonNull(due.get(entry.vm()))))
+                .map(demand -> isOwnersChoice(pass, demand.entry()) ? demand.withinCommitLimit() : demand)
                 .toList());
         ports.observe(away.stream()
                 .filter(entry -> placed.containsKey(entry.vm()) || pass.isMigrating(entry))
@@ -163,7 +164,7 @@ final class Returns {
                 .or(() -> Aborts.latest(entry)
                         .map(abort -> Aborts.worded(abort) + "; qf host return " + home.host() + " tries again"))
                 .or(() -> pass.placer
-                        .objection(entry, VmFailure.Kind.MIGRATION, home.host(), true)
+                        .objection(entry, VmFailure.Kind.MIGRATION, home.host(), !isOwnersChoice(pass, entry))
                         .map(why -> worded(entry, home.host(), why)));
     }
 

@@ -15,7 +15,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +87,72 @@ class PlacementRulesTest {
         rig.grant(vm, H2);
         rig.permits.remove(0);
         assertThat(rig.run(1)).hasExactlyElementsOfTypes(RecoveryCommand.StartVm.class);
+    }
+
+    @Test
+    void aVmLeavesItsGroupWhenThatHostKeepsRefusingIt() {
+        rig.vm(H3, 1, together("a"));
+        rig.fail(rig.vm(H1, 1, together("a")), H3, VmFailure.Kind.REFUSED, 2);
+        rig.set(H1, CellFacts.Health.GONE);
+        assertThat(rig.destinations(4)).containsExactly(H2);
+    }
+
+    @Test
+    void aLesserVmDoesNotPushAnotherOntoAHostThatRefusesIt() {
+        rig.vm(H3, 2_000, NONE);
+        VmEntry first = rig.vm(H1, 2_000, priority(9));
+        rig.vm(H1, 4_000, NONE);
+        rig.fail(first, H3, VmFailure.Kind.REFUSED, 2);
+        rig.set(H1, CellFacts.Health.GONE);
+        rig.run(4);
+        assertThat(rig.outlook(first).destination()).isEqualTo(H2);
+    }
+
+    @Test
+    void aSplitGroupThatFitsNoHostRestartsAsItRan() {
+        List.of(H1, H2)
+                .forEach(host ->
+                        rig.catalog.merge(rig.vm(host, 3_000, together("a")).ended(VmEntry.State.LOST)));
+        assertThat(rig.destinations(1)).containsExactly(H1, H2);
+    }
+
+    @Test
+    void aPartnerThatDoesNotMigrateKeepsItsGroupInPlace() {
+        VmEntry vm = rig.vm(H1, 1, together("a"));
+        rig.vm(H1, 1, VmPolicy.ofPlacement(List.of("a"), null, null, "stop"));
+        Map.of(H1, Vitals.Grade.LASTING, H2, Vitals.Grade.SOUND).forEach((host, grade) -> {
+            Vitals vitals = new Vitals(
+                    List.of(new Vitals.Check(Vitals.DRAIN, grade, "is hot")), List.of(), List.of(), List.of());
+            rig.capacities.put(
+                    host,
+                    new RecoveryCalls.Capacity(
+                            "",
+                            4_608,
+                            4_608,
+                            List.of(),
+                            List.of(),
+                            new RecoveryCalls.Survey(List.of(), List.of(), vitals)));
+        });
+        VmEntry free = rig.vm(H1);
+        assertThat(rig.run(1)).singleElement().asString().contains(free.vm().toString());
+        assertThat(rig.planner
+                        .planMigration(vm, Optional.of(H2), rig.facts(), 0)
+                        .detail())
+                .contains("maintenance policy");
+    }
+
+    @Test
+    void aRequestedMoveWaitsIfItsHostHasFilledMeanwhile() {
+        VmEntry vm = rig.vm(H1, 2_000, NONE);
+        rig.catalog.merge(new Catalog.Changes(
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                null,
+                MoveEdits.assign(rig.catalog, vm, H2).origins()));
+        rig.vm(H2, 3_000, NONE);
+        assertThat(rig.run(8)).isEmpty();
     }
 
     @Test
