@@ -94,7 +94,10 @@ final class Batch {
         }
         Map<HostId, List<Demand>> parts = group.stream()
                 .collect(Collectors.groupingBy(
-                        demand -> demand.entry().at().host(), LinkedHashMap::new, Collectors.toList()));
+                        demand -> cell.hostOf(demand.vm())
+                                .orElse(demand.entry().at().host()),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
         // A group that was split before the failure restarts in its parts if it fits nowhere as a whole.
         boolean restartsSplit = parts.size() > 1 && group.get(0).move() == VmFailure.Kind.START;
         for (List<Demand> part : restartsSplit ? parts.values() : List.of(group)) {

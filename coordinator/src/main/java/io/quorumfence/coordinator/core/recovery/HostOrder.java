@@ -53,7 +53,11 @@ final class HostOrder {
 
     /** Without a recent failure, then preferred, then the VM's own, then with everything that the VM can use. */
     long dislike(Demand demand, Subject vm, HostId host, HostFindings report) {
-        boolean isOwn = host.equals(vm.entry().home());
+        // A VM that a balance has moved in its trial must be judged as it would be in the next run.
+        boolean isOwn = host.equals(vm.entry().home())
+                && cell.hostOf(vm.vm())
+                        .orElse(vm.entry().at().host())
+                        .equals(vm.entry().at().host());
         return inOrder(
                 count(!isOwn && failed.contains(host)),
                 PreferredHosts.RULE.cost(vm, host, cell),
