@@ -66,6 +66,19 @@ class StopCommandsTest {
     }
 
     @Test
+    void aStartIsInTheAuditLogToo() {
+        publish(entry -> entry.ended(VmEntry.State.VANISHED));
+
+        assertThat(run("vm start web --why needed --wait 0s")).as(qf.err).isEqualTo(Exit.PENDING);
+
+        Waits.until(
+                "audited",
+                () -> rig.send(cell.url(), "GET", "/v1/audit?role=operate", "", "")
+                        .body()
+                        .matches(".*/v1/vms/web/start[^}]*needed.*"));
+    }
+
+    @Test
     void olderAgentsGetNoOrder() {
         publish(entry -> entry);
 

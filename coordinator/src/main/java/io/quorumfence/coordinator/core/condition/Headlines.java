@@ -151,7 +151,7 @@ final class Headlines {
                 .add(vms.migrating(), "is migrating", "are migrating")
                 .add(vms.waiting() + vms.restarting(), "is restarting", "are restarting")
                 .add(vms.unknown(), "is in an unknown state", "are in an unknown state");
-        return List.of(ofHosts + " " + (vms.total() == 0 ? "No host lists a VM." : clauses.sentence()));
+        return List.of(ofHosts + " " + (vms.total() == 0 ? "No host lists a running VM." : clauses.sentence()));
     }
 
     static Optional<String> ofCellShutdown(List<VmCondition> vms) {

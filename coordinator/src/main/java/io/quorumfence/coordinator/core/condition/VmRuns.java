@@ -48,6 +48,9 @@ final class VmRuns {
         String downCode = "";
         boolean isMigrating;
 
+        /** Its owner has stopped it since. */
+        boolean wasOff;
+
         Run(HostId host) {
             this.host = host;
         }
@@ -82,6 +85,8 @@ final class VmRuns {
                                 && view.nowNs() - one.getValue().atNs() > FIRST_WRITES_NS));
         restarted.replaceAll((id, known) -> writes(id, Objects.requireNonNull(vms.get(id)), known));
         // A VM that its owner has stopped is remembered, so that its start on another host is told.
+        runs.forEach((id, run) ->
+                run.wasOff |= !vms.containsKey(id) && catalog.vm(id).isPresent() && catalog.isStopped(id));
         runs.entrySet()
                 .removeIf(run -> !vms.containsKey(run.getKey())
                         && (!run.getValue().end.isEmpty()
@@ -129,7 +134,9 @@ final class VmRuns {
             String why = entry == null ? "" : whyMoved(catalog.origin(entry), run.host, host);
             String how = "It runs on " + host;
             if (!run.end.isEmpty() || !cameLive.orElse(true)) {
-                how = "It was restarted on " + host + (run.end.isEmpty() ? "" : ", because " + run.end);
+                how = (run.end.isEmpty() && run.wasOff ? "It was started on " : "It was restarted on ")
+                        + host
+                        + (run.end.isEmpty() ? "" : ", because " + run.end);
             } else if (run.isMigrating || cameLive.isPresent() || !why.isEmpty()) {
                 how = "It migrated to " + host + " without a restart" + why;
             }

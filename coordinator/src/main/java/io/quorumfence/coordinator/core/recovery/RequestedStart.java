@@ -11,7 +11,6 @@ import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmFailure.Kind;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -136,22 +135,16 @@ final class RequestedStart {
         request.refusal()
                 .ifPresent(
                         why -> withdraw(why + ". A start would ruin that image. If you do not need it, add --force"));
-        if (pass.requested.values().stream().anyMatch(other -> mustFollow(pass, entry, other.entry()))) {
-            request.advances("a VM with one of its disks, or of its keep-together group, starts first");
+        if (pass.requested.values().stream()
+                .anyMatch(other ->
+                        DiskUsers.clashesBetween(entry, other.entry()).findAny().isPresent())) {
+            request.advances("a VM with one of its disks starts first");
         } else if (failure.isEmpty()) {
             offered = Optional.of(entry);
             pass.placer.cell.include(entry);
             restrict(pass, entry);
             pass.requested.put(vm, this);
         }
-    }
-
-    /** Placement knows the disks and the group of a stopped VM only once that runs. */
-    private static boolean mustFollow(Pass pass, VmEntry entry, VmEntry other) {
-        return DiskUsers.clashesBetween(entry, other).findAny().isPresent()
-                || !Collections.disjoint(
-                        pass.catalog.policy(entry).togetherOrDefault(),
-                        pass.catalog.policy(other).togetherOrDefault());
     }
 
     /** The gate must know the VM's last host. Any member can say that a VM of a removed host is not with it. */

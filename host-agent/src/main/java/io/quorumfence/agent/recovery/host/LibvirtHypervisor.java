@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +43,9 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     /** In one scan. Thousands of stopped VMs must not delay the news about the running ones. */
     private static final int INACTIVE_POLLS_MAX = 16;
+
+    /** The domains whose status in the latest list is from an earlier one. */
+    private final Set<VmId> unasked = new HashSet<>();
 
     private final String uri;
     private final BooleanSupplier hookEnforces;
@@ -106,8 +110,9 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     @Override
     public Map<VmId, Active> list() throws IOException {
-        states = libvirt.call(client -> client.statuses(LibvirtClient.ALL)).stream()
-                .collect(Collectors.toMap(DomainStatus::vm, state -> state));
+        unasked.clear();
+        states = libvirt.call(client -> client.withDomains(
+                LibvirtClient.ALL, all -> all.collect(Collectors.toMap(domain -> domain.vm, this::status))));
         identities = Identities.read();
         files.renew();
         domains.keySet().retainAll(states.keySet());
@@ -118,6 +123,27 @@ public final class LibvirtHypervisor implements Hypervisor {
                 .filter(state -> state.id() >= 0)
                 .collect(Collectors.toMap(
                         DomainStatus::vm, state -> new Active(state.id(), state.isSettled(), state.isMigrated())));
+    }
+
+    /** The list shows that a domain is still off. With thousands of them, a call for each would take seconds. */
+    private DomainStatus status(DomainHandle domain) {
+        DomainStatus before = states.get(domain.vm);
+        if (domain.id >= 0 || before == null || before.id() >= 0 || stale.contains(domain.vm)) {
+            return domain.status();
+        }
+        unasked.add(domain.vm);
+        return before;
+    }
+
+    /** A domain may have started and ended between two lists, so an earlier reason for its end must not count. */
+    private Optional<DomainStatus> currentStatus(VmId vm) {
+        try {
+            return unasked.contains(vm)
+                    ? libvirt.current().withHandle(vm, DomainHandle::status)
+                    : Optional.ofNullable(states.get(vm));
+        } catch (LibvirtException | IOException e) {
+            return Optional.empty();
+        }
     }
 
     @Override
@@ -210,7 +236,7 @@ public final class LibvirtHypervisor implements Hypervisor {
     @Override
     public Optional<End> endOf(VmId vm, String name) {
         return Optional.ofNullable(ends.remove(vm))
-                .or(() -> Optional.ofNullable(states.get(vm))
+                .or(() -> currentStatus(vm)
                         .filter(state -> state.state() == DomainStatus.State.SHUT_OFF)
                         .flatMap(state -> DomainEnds.ofShutoffReason(state.reason())))
                 .or(() -> DomainEnds.ofLog(LOGS.resolve(name + ".log")));
