@@ -231,19 +231,18 @@ public final class RecoveryApi {
 
     private void migrate(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
         Requests.Migration body = Bodies.read(request, Requests.Migration.class);
-        if (!loop.planner().catalog().latestCopies(vm(request, loop)).isEmpty()) {
+        VmId vm = vm(request, loop);
+        Catalog catalog = loop.planner().catalog();
+        if (!catalog.latestCopies(vm).isEmpty()
+                || (body.from() != null && catalog.described(vm).isPresent())) {
             inventory(request, view, loop).move(body);
             return;
-        }
-        if (body.from() != null) {
-            throw new BadBody("from applies only to a stopped VM");
         }
         String named = body.host();
         Optional<HostId> wanted = named == null
                 ? Optional.empty()
                 : Optional.of(Names.of(request, gate).host("host", named));
-        Catalog catalog = loop.planner().catalog();
-        VmEntry entry = catalog.vm(vm(request, loop)).orElse(null);
+        VmEntry entry = catalog.vm(vm).orElse(null);
         if (wanted.isPresent() && !view.hosts().contains(wanted.get())) {
             Reply.refusal(404, ApiRefusal.UNKNOWN_HOST, "the cell has no host " + wanted.get())
                     .send(request);

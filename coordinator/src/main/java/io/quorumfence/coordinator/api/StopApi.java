@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ final class StopApi {
     private static final long LOOK_MS = 100;
     private static final int LOOKS = 30;
 
+    /** The catalog lags behind virsh, so it may show a VM as stopped that has just started or arrived. */
+    private static final int LOOKS_UNTIL_STOPPED = 20;
+
+    private static final int LOOKS_UNTIL_REFUSED = 50;
+
     private final GateLoop gate;
 
     StopApi(GateLoop gate) {
@@ -40,19 +46,35 @@ final class StopApi {
     }
 
     void shutDownVm(RoutingContext request, CellView view, RecoveryLoop loop, VmId vm) throws BadBody {
-        stop(request, view, loop, vm, deadlineMs(Bodies.read(request, Stopping.TimedRequest.class)));
+        stop(request, view, loop, vm, deadlineMs(Bodies.read(request, Stopping.TimedRequest.class)), 0);
     }
 
     void destroyVm(RoutingContext request, CellView view, RecoveryLoop loop, VmId vm) throws BadBody {
         Bodies.read(request, Stopping.PlainRequest.class);
-        stop(request, view, loop, vm, 0);
+        stop(request, view, loop, vm, 0, 0);
     }
 
-    private static void stop(RoutingContext request, CellView view, RecoveryLoop loop, VmId vm, long deadlineMs) {
-        CellFacts facts = CellFacts.of(view).orElseThrow();
+    private void stop(RoutingContext request, CellView view, RecoveryLoop loop, VmId vm, long deadlineMs, int looks) {
+        BiConsumer<Integer, Reply> conclude = (needed, reply) -> {
+            if (looks >= needed) {
+                reply.send(request);
+            } else {
+                request.vertx()
+                        .setTimer(
+                                LOOK_MS,
+                                id -> Bodies.handler(again ->
+                                                stop(again, Records.only(again, gate), loop, vm, deadlineMs, looks + 1))
+                                        .handle(request));
+            }
+        };
+        CellFacts facts = CellFacts.of(view).orElse(null);
         VmEntry entry = loop.planner().catalog().described(vm).orElse(null);
-        if (entry == null) {
-            notStopped("no agent has published this VM").send(request);
+        if (entry == null || facts == null) {
+            conclude.accept(
+                    LOOKS_UNTIL_REFUSED,
+                    facts == null
+                            ? unconfirmed("none shows the cell record")
+                            : notStopped("no agent has published this VM"));
             return;
         }
         Function<String, Reply> answer = state -> Reply.json(
@@ -62,18 +84,24 @@ final class StopApi {
         Optional<String> objection = loop.planner().requests().withdrawStart(vm)
                 ? objection(entry, facts, loop.planner())
                 : Optional.of("it is just starting; try again in a moment");
-        Future<Reply> reply;
         if (objection.isPresent()) {
-            reply = Future.succeededFuture(notStopped(objection.get()));
+            conclude.accept(LOOKS_UNTIL_REFUSED, notStopped(objection.get()));
         } else if (entry.state() == VmEntry.State.STOPPED) {
-            reply = Future.succeededFuture(answer.apply("stopped"));
-        } else if (facts.isDown(entry)) {
-            reply = loop.forget(vm).map(done -> answer.apply("stopped"));
+            conclude.accept(LOOKS_UNTIL_STOPPED, answer.apply("stopped"));
         } else {
-            reply = loop.stop(new StopCalls.Stop(vm, entry.at(), deadlineMs, deadlineMs == 0, null))
-                    .map(receipt -> receipt.accepted() ? answer.apply("stopping") : notStopped(receipt.detail()));
+            boolean isDown = facts.isDown(entry);
+            Future<Receipt> taken = isDown
+                    ? loop.forget(vm).map(Receipt.ACCEPTED)
+                    : loop.stop(new StopCalls.Stop(vm, entry.at(), deadlineMs, deadlineMs == 0, null));
+            taken.onFailure(cause -> unconfirmed(cause.getMessage()).send(request))
+                    .onSuccess(receipt -> {
+                        if (receipt.accepted()) {
+                            answer.apply(isDown ? "stopped" : "stopping").send(request);
+                        } else {
+                            conclude.accept(LOOKS_UNTIL_REFUSED, notStopped(receipt.detail()));
+                        }
+                    });
         }
-        reply.otherwise(cause -> unconfirmed(cause.getMessage())).onSuccess(result -> result.send(request));
     }
 
     private static Optional<String> objection(VmEntry entry, CellFacts facts, Planner planner) {

@@ -135,7 +135,10 @@ final class VmRecoveryCommands {
         @Override
         public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
-            long endNs = wait.endNs();
+            return migrate(qf, wait.endNs(), true);
+        }
+
+        private int migrate(Qf qf, long endNs, boolean mayRepeat) throws InterruptedException {
             CoordinatorClient.Answer answer = qf.client()
                     .post(vm.path("/migrate"), ApiJson.object(new Requests.Migration(host, from)), Duration.ZERO);
             if (answer.status() != 200 || answer.text("state").equals(VmState.STOPPED.word())) {
@@ -150,6 +153,12 @@ final class VmRecoveryCommands {
                     away -> away.vm().equals(plan.vm())
                             || partners.stream().anyMatch(one -> one.vm().equals(away.vm())),
                     endNs);
+            if (mayRepeat
+                    && result.exit() == Exit.OK
+                    && result.cell().vms().stream().noneMatch(one -> one.vm().equals(plan.vm()))) {
+                // It had just been stopped, so its definition moves instead.
+                return migrate(qf, endNs, false);
+            }
             PlannedVm now = result.cell().vms().stream()
                     .filter(one -> one.vm().equals(plan.vm()))
                     .findFirst()

@@ -87,13 +87,15 @@ final class CellCommands {
         if (refusal.contains(" published ")) {
             return intent.current(before).stream().noneMatch(kept -> kept.uuid().equals(vm.uuid()));
         }
-        if (refusal.contains(" named " + vm.name())) {
+        if (refusal.contains(" named ")) {
             return before.listed().stream()
-                    .anyMatch(other ->
-                            other.name().equals(vm.name()) && !other.uuid().equals(vm.uuid()));
+                    .anyMatch(other -> refusal.contains(" named " + other.name())
+                            && !other.uuid().equals(vm.uuid())
+                            && copies.stream().anyMatch(copy -> copy.name().equals(other.name())));
         }
         return Stream.of("memory was saved", "does not see path", "newer overlay")
                         .anyMatch(refusal::contains)
+                || (refusal.contains("lock") && copies.stream().anyMatch(reader::opensADiskTwice))
                 || (operation.mayStart()
                         && copies.stream()
                                 .map(copy -> reader.ifStarted(copy, copy.host()))

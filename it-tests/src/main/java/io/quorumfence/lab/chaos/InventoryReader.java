@@ -10,6 +10,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,17 +50,29 @@ final class InventoryReader {
 
     /** The process that a start of this definition would create. */
     Qemu ifStarted(Domain vm, String host) {
-        Set<String> opens = new HashSet<>(vm.images());
-        for (String image : vm.images()) {
+        return new Qemu(vm, Set.copyOf(chains(vm, host)), vm.images());
+    }
+
+    /** Whether one of the VM's disks is, or lies below, another of its own. qemu then cannot lock it. */
+    boolean opensADiskTwice(Domain vm) {
+        List<String> all = chains(vm, vm.host());
+        return vm.images().stream().anyMatch(image -> Collections.frequency(all, image) > 1);
+    }
+
+    /** The image and the backing files of each disk. */
+    private List<String> chains(Domain vm, String host) {
+        List<String> opens = new ArrayList<>(vm.disks().values());
+        for (String image : vm.disks().values()) {
             lab.box(host)
                     .inside("qemu-img", "info", "--force-share", "--backing-chain", image)
                     .run()
                     .out()
                     .lines()
                     .filter(line -> line.startsWith("image: "))
+                    .skip(1)
                     .forEach(line -> opens.add(line.substring("image: ".length())));
         }
-        return new Qemu(vm, opens, vm.images());
+        return opens;
     }
 
     /** How often the VM's qemu has crashed on its host, by libvirt's log. */

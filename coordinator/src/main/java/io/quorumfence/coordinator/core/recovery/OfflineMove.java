@@ -36,7 +36,11 @@ final class OfflineMove {
         if (pass.nowNs - request.askedNs > DEADLINE_NS) {
             request.end(request.failure("it has not moved within a minute: " + request.progress));
         } else if (!pass.catalog.isStopped(vm)) {
-            request.end(request.failure("it has been started meanwhile"));
+            // The catalog may not show yet that virsh has just stopped it.
+            String why = "it runs or awaits its restart, so its definition cannot move by itself";
+            if (order.isPresent() || request.staysBlocked(why, pass.nowNs)) {
+                request.end(request.failure(why));
+            }
         } else if (order.isPresent()) {
             follow(pass, order.get());
         } else if (request.isAnswered(pass)) {

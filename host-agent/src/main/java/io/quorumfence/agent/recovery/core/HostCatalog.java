@@ -110,6 +110,9 @@ public final class HostCatalog {
         changes.vms().stream()
                 .filter(entry -> entry.state() == VmEntry.State.STOPPED)
                 .forEach(entry -> merge(entry, null));
+        changes.storedVms()
+                .forEach(row ->
+                        Optional.ofNullable(stopped.get(row.vm())).ifPresent(last -> copies.anticipate(row, last)));
         catalog.merge(
                 new Catalog.Changes(List.of(), changes.policies(), changes.drains(), null, null, changes.origins()));
         Optional.ofNullable(changes.sync())

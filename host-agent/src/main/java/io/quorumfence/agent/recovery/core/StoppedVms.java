@@ -130,8 +130,9 @@ final class StoppedVms {
         Optional<Extras> known = knownExtras(vm, own);
         boolean isComplete = own.map(copy -> copy.presence() == Presence.COMPLETE)
                 .orElseGet(() -> beginsComplete(vm, here, known.isPresent()));
-        Extras extras =
-                isComplete ? here : known.map(other -> borrowed(here, other)).orElse(here);
+        Extras extras = isComplete
+                ? here
+                : known.map(other -> borrowed(vm, here, other)).orElse(here);
         Machine before = own.map(Copy::machine)
                 .or(() -> entries.vm(vm).map(VmEntry::machine))
                 .orElse(null);
@@ -161,7 +162,10 @@ final class StoppedVms {
     private boolean beginsComplete(VmId vm, Extras here, boolean areKnownElsewhere) {
         boolean isFirst = copies.own(vm).isEmpty();
         return entries.vm(vm)
-                .map(entry -> (isFirst && entry.at().host().equals(self)) || (!areKnownElsewhere && wasUndefined(vm)))
+                .map(entry -> (isFirst && entry.at().host().equals(self))
+                        || (!areKnownElsewhere
+                                && wasUndefined(vm)
+                                && (entry.at().host().equals(self) || !hadFirmwareState(vm))))
                 .orElse(!areKnownElsewhere || (isFirst && !here.firmware().isEmpty()));
     }
 
@@ -192,10 +196,13 @@ final class StoppedVms {
                 .isPresent();
     }
 
-    private static Extras borrowed(Extras here, Extras original) {
+    /** The autostart counts only while another host has it, or its owner could never turn it off. */
+    private Extras borrowed(VmId vm, Extras here, Extras original) {
+        boolean hasOriginal = entries.usableCopies(vm).stream()
+                .anyMatch(copy -> !copy.host().equals(self) && copy.presence() != Presence.DEFINITION);
         Extras history = here.hasHistory() ? here : original;
         return new Extras(
-                here.autostart() || original.autostart(),
+                here.autostart() || (hasOriginal && original.autostart()),
                 original.firmware(),
                 history.snapshots(),
                 history.checkpoints(),

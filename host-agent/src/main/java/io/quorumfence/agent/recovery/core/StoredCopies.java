@@ -92,6 +92,40 @@ final class StoredCopies {
         }
     }
 
+    /**
+     * The host of a VM that has just stopped may die before this one has fetched its copy. Until then, the definition
+     * of
+     * the last run stands in for it, under a lower revision.
+     */
+    void anticipate(StoredVm announced, Bundle.Vm last) {
+        Machine ran = last.entry().machine();
+        Definition known = last.definition();
+        if (ran == null
+                || known == null
+                || catalog.stored(announced.vm())
+                        .on(ran.home())
+                        .filter(copy -> copy.run() >= last.entry().run())
+                        .isPresent()) {
+            return;
+        }
+        announced
+                .on(ran.home())
+                .filter(copy -> isInLibvirt(copy)
+                        && copy.run() == last.entry().run()
+                        && copy.digest().equals(ran.stored()))
+                .ifPresent(copy -> {
+                    Content content = new Content(
+                            copy.presence(),
+                            copy.profile(),
+                            copy.machine(),
+                            new Definition(known.persistent(), known.persistent(), false, known.extras()));
+                    merge(new Bundle.Stored(
+                            announced.vm(),
+                            copy(copy.run(), copy.version(), copy.revision() - 1, content, copy.supersedes()),
+                            content.definition));
+                });
+    }
+
     /** Definitions hold secrets, so none stays that can no longer be started. */
     void dropObsolete(VmId vm) {
         StoredVm stored = catalog.stored(vm);

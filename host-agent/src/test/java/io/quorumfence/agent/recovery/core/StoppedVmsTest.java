@@ -151,6 +151,57 @@ class StoppedVmsTest {
     }
 
     @Test
+    void aHostThatDiesRightAfterAStopLosesNoDefinition() {
+        CoreHost host = stoppedAfterARun();
+
+        assertThat(second.core.catalog().fed(H1, host.core.catalog().entries().since(0)))
+                .as("still to fetch")
+                .containsExactly(VM);
+
+        assertThat(second.lookUp()).containsExactly(definition("a", "tpm"));
+    }
+
+    @Test
+    void aDefinitionThatVirshHasMovedWithoutItsFirmwareStateIsHeld() {
+        CoreHost host = stoppedAfterARun();
+        StoredCopies copies = host.core.catalog().copies();
+        copies.end(VM, copies.own(VM).orElseThrow(), List.of());
+        second.follow(host.core);
+        second.scan();
+
+        second.define("moved");
+
+        assertThat(second.catalog.latestCopies(VM))
+                .singleElement()
+                .matches(copy -> copy.machine().hold() != null);
+    }
+
+    private CoreHost stoppedAfterARun() {
+        CoreHost host = new CoreHost(H1);
+        host.definition = definition("a", "tpm");
+        host.active = new Hypervisor.Active(1, true);
+        host.scan();
+        second.follow(host.core);
+        host.end(Hypervisor.End.STOPPED, false, false);
+        return host;
+    }
+
+    @Test
+    void aSpareDefinitionDoesNotKeepTheAutostartOfAnUndefinedOne() {
+        first.defined.put(
+                VM, definition("a").with(new Definition.Extras(true, List.of(), List.of(), List.of(), false)));
+        first.scan();
+        exchange();
+        second.define("a");
+        first.undefine();
+        exchange();
+
+        second.scan();
+
+        assertThat(second.lookUp()).containsExactly(definition("a"));
+    }
+
+    @Test
     void aForgottenVmOfADeadHostStaysDefined() {
         CoreHost host = new CoreHost(H1);
         host.definition = definition("a", "tpm");
