@@ -35,36 +35,36 @@ Write(h, definition, older) ==
        /\ replaced' = replaced \cup named
 
 (* An edit supersedes only the copies that it was made from. *)
-Edit(h) ==
+DefinitionEdited(h) ==
     /\ stored[h] # {} /\ UNCHANGED discarded
     /\ Write(h, stored[h] \cup {versions + 1},
              {row \in Rows(h) : row.definition = stored[h] \/ ~Has("OnlyItsBasis")})
 
-Copy(h, g) == stored[h] = {} /\ stored[g] # {} /\ Write(h, stored[g], {}) /\ UNCHANGED discarded
+DefinitionCopied(h, g) == stored[h] = {} /\ stored[g] # {} /\ Write(h, stored[g], {}) /\ UNCHANGED discarded
 
 (* An operator moves the chosen definition to h. *)
-Choose(h, row) ==
+DefinitionChosen(h, row) ==
     /\ Write(h, row.definition, Rows(h))
     /\ discarded' = discarded \cup (UNION {other.definition : other \in Rows(h)} \ row.definition)
 
-Undefine(h) == stored[h] # {} /\ Write(h, {}, {}) /\ discarded' = discarded \cup stored[h]
+VmUndefined(h) == stored[h] # {} /\ Write(h, {}, {}) /\ discarded' = discarded \cup stored[h]
 
 (* A host that has been installed anew does not remember the definition, so it reports no undefine. *)
-Erase(h) ==
+HostErased(h) ==
     /\ stored[h] # {} /\ UNCHANGED discarded
     /\ IF Has("OnlySeenUndefine")
        THEN stored' = [stored EXCEPT ![h] = {}] /\ UNCHANGED <<known, versions, replaced>>
        ELSE Write(h, {}, {})
 
-Fetch(h, g) ==
+RowsLand(h, g) ==
     /\ known' = [known EXCEPT ![h] = [of \in Hosts |->
            IF known[g][of].version > known[h][of].version THEN known[g][of] ELSE known[h][of]]]
     /\ UNCHANGED <<stored, versions, discarded, replaced>>
 
 Next == \E h \in Hosts :
-    \/ Edit(h) \/ Undefine(h) \/ Erase(h)
-    \/ \E g \in Hosts \ {h} : Fetch(h, g) \/ (known[h][h].definition = {} /\ Copy(h, g))
-    \/ \E row \in Latest(Rows(h)) : Choose(h, row)
+    \/ DefinitionEdited(h) \/ VmUndefined(h) \/ HostErased(h)
+    \/ \E g \in Hosts \ {h} : RowsLand(h, g) \/ (known[h][h].definition = {} /\ DefinitionCopied(h, g))
+    \/ \E row \in Latest(Rows(h)) : DefinitionChosen(h, row)
 
 Spec == Init /\ [][Next]_vars
 

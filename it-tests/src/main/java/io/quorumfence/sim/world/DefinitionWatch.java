@@ -1,18 +1,18 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.world.VmChange.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Judges each start by what really happened to the VM: none on a superseded definition or on another VM's disk. */
 final class DefinitionWatch {
     private final SimCell cell;
     private final SimRecovery recovery;
     private final VmHistory history;
-    private final List<VmRequest> requests = new ArrayList<>();
+    private final List<Predicate<VmId>> requests = new ArrayList<>();
 
     DefinitionWatch(SimCell cell, SimRecovery recovery) {
         this.cell = cell;
@@ -23,8 +23,8 @@ final class DefinitionWatch {
     /**
      * While a request to start a VM is open, its owner's last stop does not count. An undefine or an edit still does.
      */
-    void requested(VmRequest request) {
-        requests.add(request);
+    void requested(Predicate<VmId> isOpenFor) {
+        requests.add(isOpenFor);
     }
 
     /** Recovery hands the VM to libvirt. */
@@ -33,10 +33,7 @@ final class DefinitionWatch {
         if (!spec.disk().isOn(on) || recovery.domains(on).otherExportNs <= cell.time.nowNs()) {
             cell.oracle.broken("DISK", start + ", which has another file of that name");
         }
-        boolean isRequested = requests.stream()
-                .anyMatch(one -> one.wish().starts()
-                        && one.wish().vm().equals(spec.vm())
-                        && one.outcome().isEmpty());
+        boolean isRequested = requests.stream().anyMatch(isOpenFor -> isOpenFor.test(spec.vm()));
         if (!isRequested && history.of(spec.vm()).isEmpty()) {
             cell.oracle.broken("OWNER", start + ", which has never run");
         }

@@ -75,7 +75,8 @@ public final class SimPlanner {
     /** As {@code qf vm start}, or {@code qf vm migrate} for a stopped VM. */
     public VmRequest ask(VmRequest.Wish wish) {
         VmRequest request = planner.requests().ask(wish, gate.nowNs());
-        recovery.watch.requested(request);
+        recovery.watch.requested(
+                vm -> wish.starts() && wish.vm().equals(vm) && request.outcome().isEmpty());
         return request;
     }
 

@@ -127,7 +127,10 @@ class IncidentTextsTest {
         String restarted = "It runs again, on h1. It was restarted, because it crashed.";
         assertThat(reports.story(RecoveryStage.VM))
                 .containsExactly(
-                        "It stopped, because it crashed.", restarted, "It stopped, because it crashed.", restarted);
+                        "It stopped, because it crashed.",
+                        restarted,
+                        "It stopped, because it crashed.",
+                        "It was restarted on h2, because it crashed. It was on h1.");
         assertThat(reports.incidents()).isEmpty();
     }
 
