@@ -2,7 +2,7 @@
 #
 # All hosts of a cell use the same file, except for `host` and, where the hardware differs, `watchdog`. Unknown keys are
 # refused, and an omitted key takes its default. A duration is a number and a unit (ms, s, m, h): 500ms, 1.5s, 1m30s.
-# Check the file with `qf-agent --check`. The terms are defined in docs/concepts.md.
+# Check the file with `qf-agent --check`. The terms are defined in docs/reference/concepts.md.
 
 # Name of the cell: the hosts that share storage and take over each other's VMs. It is written to every quorum storage,
 # and the agent refuses a storage of another cell. Required.
@@ -63,11 +63,12 @@ mode: enforce
 # CloudStack's agent.properties. Its heartbeat settings apply wherever `selfFence` sets nothing. Default: not read.
 # agentProperties: /etc/cloudstack/agent/agent.properties
 
-# What this host does when its lease expires (docs/selffence.md). `qf-agent config explain` shows each value and its source.
+# What this host does when its lease expires (docs/reference/self-fencing.md).
+# `qf-agent config explain` shows each value and its source.
 selfFence:
   # stop-vms         stop the protected VMs and keep the host up; if a VM survives, the watchdog resets the host (default)
   # freeze           pause all VMs behind a packet filter, and resume them if no peer has taken them over; otherwise
-  #                  reset the host. Needs a watchdog and storage over IP; see docs/freeze.md.
+  #                  reset the host. Needs a watchdog and storage over IP; see docs/reference/freeze.md.
   # reboot           reset the host
   # graceful-reboot  shut down in order; the watchdog resets the host if that takes longer than deadlines.act
   # restart-agent    restart the agent and libvirtd; the VMs keep running
@@ -78,7 +79,7 @@ selfFence:
   # What else stops VMs. An expired lease always concerns all protected VMs of the host.
   # all           nothing else (default)
   # lost-storage  if a VM's disk fails here while another host can use it, this host stops the VM, so that it can start
-  #               there. Needs an action that stops VMs. `qf cell init` sets it; see docs/vm-health.md.
+  #               there. Needs an action that stops VMs. `qf cell init` sets it; see docs/reference/vm-health.md.
   scope: all
   # With scope lost-storage: how long that must last, deadlines.self to 24h. Too low: VMs move for a passing fault.
   # Too high: they are without their disk that long. Default: 3m.
@@ -86,7 +87,7 @@ selfFence:
   # What happens when requests to the disks of all VMs of this host hang, instead of failing.
   # alert  the VMs stay until you run `qf host fence` (default)
   # reset  with scope lost-storage: if other hosts could take all the VMs for lostAfter, this host resets itself, so
-  #        that they can start there. See docs/vm-health.md.
+  #        that they can start there. See docs/reference/vm-health.md.
   hangingDisks: alert
   # on or off. With off, this host never fences itself, so it is never proven stopped by time; peers still fence it by
   # other methods. `qf cell disarm` has the same effect. An armed host stays armed until most hosts and most storages
@@ -117,7 +118,7 @@ selfFence:
   restartCommand:
     [/usr/bin/systemctl, --no-block, try-restart, libvirtd*.service, virtqemud*.service, quorumfence-agent.service]
 
-# Where the agent reports that an alert begins or ends (codes: docs/operations/README.md). You can use both receivers.
+# Where the agent reports that an alert begins or ends (codes: docs/reference/runbooks.md). You can use both receivers.
 # Without any, alerts appear only in status, log and metrics. A delivery never delays the lease, and a failed one raises
 # alert-undelivered.
 alerts:
@@ -138,7 +139,7 @@ alerts:
   # How long to retry an alert, 0s to 1h. The pauses double from 1s to 30s. Default: 2m.
   retryFor: 2m
 
-# Your own check of this host, such as of its fans or memory errors: docs/vm-health.md.
+# Your own check of this host, such as of its fans or memory errors: docs/reference/vm-health.md.
 health:
   # Runs a program every 5s. It prints ok, avoid or drain, then an optional reason, and exits with 0. Default: none.
   # command: [/usr/local/sbin/check-hardware]
@@ -152,7 +153,7 @@ health:
 #              capacity meanwhile.
 rejoin: automatic
 
-# The libvirt hook, which asks this agent before every VM start. It must also be installed: docs/hook.md.
+# The libvirt hook, which asks this agent before every VM start. It must also be installed: docs/reference/hook.md.
 hook:
   # off      do not ask the agent (default)
   # warn     log a refusal, and start the VM anyway
@@ -192,7 +193,7 @@ planes: [management, storage]
 
 # Every host of the cell, in the same order on all hosts. The position is the host's slot on the storages, so append new
 # hosts at the end. The limit is storage-init --capacity (default 64). Required. To add or remove a host while the cell
-# runs, see docs/operations/members.md.
+# runs, see docs/reference/members.md.
 members:
   - host: kvm1
     # Its address on each network in `planes`.
@@ -247,7 +248,7 @@ storages:
   # A dedicated shared block device. Use a name that never moves to another disk.
   - id: s3
     path: /dev/disk/by-id/wwn-0x600140500000000000000000000000003
-  # Without a shared disk: an object in Ceph, or keys in etcd. docs/storages.md lists their settings.
+  # Without a shared disk: an object in Ceph, or keys in etcd. docs/reference/storages.md lists their settings.
   # - {id: s4, kind: rados, pool: quorum}
   # - {id: s5, kind: etcd, endpoints: ["https://10.0.2.1:2379", "https://10.0.2.2:2379", "https://10.0.2.3:2379"]}
 
@@ -264,7 +265,7 @@ security:
   # The cell's key: one line of 64 hex digits (openssl rand -hex 32), the same on all hosts. Anyone who has it can forge
   # heartbeats.
   macKeyFile: /etc/quorumfence/mac.key
-  # Up to 4 further keys to accept while the cell changes its key (docs/operations/maintenance.md). The agent cannot read
+  # Up to 4 further keys to accept while the cell changes its key (docs/reference/maintenance.md). The agent cannot read
   # data that was written with a key that is not listed. Default: none.
   # acceptedMacKeyFiles: [/etc/quorumfence/mac.key.new]
   # PEM files, the key as PKCS#8. A cell has one authority. The certificate's CN and DNS name must equal `host`.
@@ -352,7 +353,7 @@ power:
               # The parameter that takes the password. Default: password.
               passwordName: password
 
-# Puts a fenced host on Ceph's blocklist before its VMs start elsewhere (docs/ceph.md). Needs librbd. Use the
+# Puts a fenced host on Ceph's blocklist before its VMs start elsewhere (docs/reference/ceph.md). Needs librbd. Use the
 # same section on every host. Default: off.
 # cephBlocklist: # on if this section is present
 #   # Every member, with every address from which it reaches Ceph.

@@ -1,6 +1,6 @@
 # Quorumfence coordinator: polls the agents, decides start requests, and serves the API and the live page.
 # Unknown keys are refused. A duration is a number and a unit (ms, s, m, h): 500ms, 1.5s, 1m30s. The values shown are the
-# defaults unless a comment says otherwise. The terms are defined in docs/concepts.md.
+# defaults unless a comment says otherwise. The terms are defined in docs/reference/concepts.md.
 
 # Where the API and the live page are served.
 listen:
@@ -21,7 +21,7 @@ cells:
     # optional: if a start request names no `siblings` (the peers to use for fencing), the coordinator picks fit hosts.
     # required: it refuses such a request with siblings-required. Use this with a cloud that always names them.
     siblings: optional
-    # Automatic recovery on plain libvirt (docs/recovery.md). Leave it off where a cloud restarts VMs itself.
+    # Automatic recovery on plain libvirt (docs/reference/recovery.md). Leave it off where a cloud restarts VMs itself.
     recovery:
       mode: "off"                # restart; or manual, which plans and drains but restarts nothing
       reserveMemoryMiB: 512      # memory of each host that VMs do not get
@@ -36,7 +36,7 @@ cells:
       returnVms: never           # maintenance: VMs return after a drain or shutdown. always: also after a failure
       stableFor: 10m             # before that return, 10s to 24h. Too low: VMs fail twice. Too high: hosts stay crowded
       # migrationPlane: storage  # default: the first plane of agent.yaml
-    # Tells CloudStack of dead and returned hosts (docs/integrations/cloudstack.md). Off without this section.
+    # Tells CloudStack of dead and returned hosts (docs/reference/cloudstack.md). Off without this section.
     # cloudstack: {urls: ["https://cloud.example.org:8443/client/api"], apiKeyFile: FILE, secretKeyFile: FILE}
     # Optional: ca (PEM; default Java's authorities), and dryRun: true, which records the calls without making them.
     # Who is told of failures and alerts (docs/guide/notifications.md). None by default. Give all coordinators of a
@@ -71,8 +71,8 @@ security:
 history:
   path: /var/lib/quorumfence/coordinator/history.db
 
-# Who may call the API; see docs/security.md. No default: without this section the API is plain HTTP and open to anyone
-# who reaches it.
+# Who may call the API; see docs/reference/security.md.
+# No default: without this section the API is plain HTTP and open to anyone who reaches it.
 access:
   tls:                  # the certificate must list the names or addresses that callers use
     certificate: /etc/quorumfence/tls/coordinator.pem

@@ -1,5 +1,5 @@
 # Alerting rules for Prometheus. They assume the scrape jobs `quorumfence-agent` and `quorumfence-coordinator` of
-# docs/monitoring.md. The thresholds are those of the normal profile.
+# docs/reference/monitoring.md. The thresholds are those of the normal profile.
 #
 # Safety does not depend on these rules. `qf status` shows what is wrong and what to do.
 groups:
@@ -40,7 +40,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} raises the alert {{ $labels.code }}"
-          description: "qf status shows the details and the remedy. docs/operations/README.md has a runbook for each code."
+          description: "qf status shows the remedy. docs/reference/runbooks.md has a runbook for each code."
 
       - alert: QuorumfenceAlertUndelivered
         expr: increase(quorumfence_alerts_failed_total[15m]) > 0
@@ -172,7 +172,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: the API lacks TLS or authentication, or its token file is damaged"
-          description: "qf status shows the warning; docs/security.md has the settings."
+          description: "qf status shows the warning; docs/reference/security.md has the settings."
 
       - alert: QuorumfenceCertificateEnds
         expr: quorumfence_certificate_remaining_seconds < 30 * 86400
@@ -203,7 +203,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The coordinator refused {{ $value }} starts in 15 minutes: {{ $labels.reason }}"
-          description: "qf decisions lists them. docs/operations/refusals.md has a remedy for each code."
+          description: "qf decisions lists them. docs/reference/refusals.md has a remedy for each code."
 
       - alert: QuorumfenceCloudStackNotReady
         expr: quorumfence_cloudstack_ready == 0

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Asks Quorumfence whether a VM may start, and takes the permit. Exit code 0: start it now, once, on DESTINATION.
-# Everything else: do not start it, whatever was printed. Needs curl and jq. Described in README.md beside it.
+# Everything else: do not start it, whatever was printed. Needs curl and jq. See docs/reference/integrations.md.
 set -u
 
 usage() {

@@ -34,7 +34,7 @@ work() {
         echo "DRBD resource $resource was suspended and is now demoted, so that its VM can end."
     else
         connect
-        echo "DRBD resource $resource cannot be demoted, so its VM cannot end. See docs/drbd.md#fencing."
+        echo "DRBD resource $resource cannot be demoted, so its VM cannot end. See docs/reference/drbd.md#fencing."
         sleep 60 # with the lock, so that further attempts do not keep DRBD from connecting
     fi
 }

@@ -187,7 +187,7 @@ static int hook(const char *path, char **words) {
             glass_used(&conf, outcome->uuid, outcome->glass);
         return EXIT_OK;
     }
-    say(NAME, "VM %.64s does not start here: %s. Nothing was changed; see docs/operations/refusals.md", words[0],
+    say(NAME, "VM %.64s does not start here: %s. Nothing was changed; see docs/reference/refusals.md", words[0],
         outcome->text);
     return REFUSED;
 }

@@ -1,4 +1,4 @@
-"""Measures what docs/nfs.md says about outages. Its argument is the server's lease in seconds."""
+"""Measures what docs/reference/nfs.md says about outages. Its argument is the server's lease in seconds."""
 import faulthandler
 import os
 import subprocess

@@ -1,6 +1,6 @@
 """A model of ZStack's management node, for one cluster with one HA VM. Each host's kvmagent is a local process.
 
-It follows the source that docs/integrations/zstack.md names. A round stands for one period of each of ZStack's timers.
+It follows the source that docs/reference/zstack.md names. A round stands for one period of each of ZStack's timers.
 As a program it reads the arguments of Site as JSON, plays two rounds and prints what happened.
 """
 import concurrent.futures

@@ -1,7 +1,7 @@
 """A model of ZStack's kvmagent for Python 2.7 and 3: its plugin loader and its asynchronous HTTP calls.
 
 Prints its port, logs to standard error, and ends when standard input does. The environment's ZSTACK_HOST describes it.
-docs/integrations/zstack.md names the source that it follows.
+docs/reference/zstack.md names the source that it follows.
 """
 import inspect
 import json

@@ -73,10 +73,10 @@ class MessagesLawTest {
 
     @Test
     void theManualListsNoUndeclaredCode() {
-        assertThat(codesIn("docs/operations/README.md", "## (" + CODE + "(?:, " + CODE + ")*)"))
+        assertThat(codesIn("docs/reference/runbooks.md", "## (" + CODE + "(?:, " + CODE + ")*)"))
                 .contains("host-full")
                 .allMatch(code -> AlertCode.of(code).isPresent());
-        assertThat(codesIn("docs/operations/refusals.md", "\\| (`[^|]+) \\|.*"))
+        assertThat(codesIn("docs/reference/refusals.md", "\\| (`[^|]+) \\|.*"))
                 .contains("permit-exists")
                 .allMatch(code -> RefusalCode.of(code).isPresent());
     }

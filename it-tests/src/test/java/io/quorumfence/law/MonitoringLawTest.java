@@ -69,7 +69,7 @@ class MonitoringLawTest {
 
     @Test
     void theDocumentedScrapeConfigurationIsValid() throws Exception {
-        String example = Files.readString(ROOT.resolve("docs/monitoring.md"))
+        String example = Files.readString(ROOT.resolve("docs/reference/monitoring.md"))
                 .split("```yaml", 2)[1]
                 .split("```", 2)[0];
         Path file = Files.writeString(directory.resolve("prometheus.yml"), example);

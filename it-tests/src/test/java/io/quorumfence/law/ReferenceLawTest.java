@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReferenceLawTest {
     private static final Path ROOT = SourceTree.root();
     private static final String MARK = "<!-- The rest of this page is generated. See CONTRIBUTING.md. -->\n";
-    private static final String REFUSALS = "docs/operations/refusals.md";
+    private static final String REFUSALS = "docs/reference/refusals.md";
     private static final Pattern METER =
             Pattern.compile("(?s)(Gauge|Timer)\\.builder\\(\\s*(PREFIX \\+ )?\"([a-z._]+)\"(.*?)\\.register\\(");
     private static final Pattern DESCRIPTION = Pattern.compile("\\.description\\(\\s*\"([^\"]+)\"\\)");
@@ -62,7 +62,7 @@ class ReferenceLawTest {
     void alerts() throws IOException {
         Stream<String> rows = Stream.of(AlertCode.values())
                 .map(alert -> row(
-                        "[`" + alert.code() + "`](" + alert.anchor().replace("docs/", "../") + ")",
+                        "[`" + alert.code() + "`](" + alert.anchor().replace("docs/reference/", "") + ")",
                         alert.severity().word(),
                         alert.sentence(),
                         alert.remedy()));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What users read is in the glossary's terms (docs/concepts.md). */
+/** What users read is in the glossary's terms (docs/reference/concepts.md). */
 class WordingLawTest {
     private static final List<String> SOURCES =
             List.of("shared-model/", "host-agent/", "coordinator/", "it-tests/src/main/java/io/quorumfence/lab/demo/");

@@ -103,19 +103,19 @@ class InstallGuideTest {
         second.powerOn();
         second.install(SystemdCell.CURRENT);
         first.run("ssh-keygen -R kvm2");
-        Guide.follow(Guide.blocks("docs/operations/reinstall.md", ""), cell);
+        Guide.follow(Guide.blocks("docs/reference/reinstall.md", ""), cell);
         assertThat(first.run("qf doctor /root/cell.yaml || [ $? = 1 ]")).contains("equal on the 3 hosts");
         second.await("qf status && qf hook status");
         assertThat(cell.qemuPids()).isEqualTo(others);
     }
 
-    /** Peers log in by the account that the package has made, and the VM starts by docs/integrations/README.md. */
+    /** Peers log in by the account that the package has made, and the VM starts by docs/reference/integrations.md. */
     @Test
     @Order(5)
     void aHostWithoutAgentAndStandInIsFencedOverSsh() throws IOException {
         cell.host(2).define("vm3");
         cell.host(3).run("systemctl stop quorumfence-stand-in quorumfence-agent");
-        Matcher recipe = RECIPE.matcher(Guide.page("docs/integrations/README.md"));
+        Matcher recipe = RECIPE.matcher(Guide.page("docs/reference/integrations.md"));
         assertThat(recipe.find()).isTrue();
         String call = EXAMPLE_VM
                 .matcher(recipe.group(1))

@@ -59,7 +59,10 @@ class KernelDrbdTest {
         cell.start(second, "mover", DISK);
         cell.awaitRecovery("mover", "DRBD 8.4 does not promote");
         assertThat(second.attempt("qf doctor --local").out())
-                .contains("DRBD resource r0: without DRBD's quorum", "docs/drbd.md#promotion", "allow-two-primaries")
+                .contains(
+                        "DRBD resource r0: without DRBD's quorum",
+                        "docs/reference/drbd.md#promotion",
+                        "allow-two-primaries")
                 .doesNotContain("made-up-for-this-test");
         promoteByHook("mover");
 
@@ -120,7 +123,7 @@ class KernelDrbdTest {
     }
 
     private static String recipe(String heading) throws IOException {
-        String page = Files.readString(Checkout.find().home().resolve("docs/drbd.md"));
+        String page = Files.readString(Checkout.find().home().resolve("docs/reference/drbd.md"));
         return Pattern.compile("(?s)## " + heading + ".*?```sh\n(.*?)```")
                 .matcher(page)
                 .results()

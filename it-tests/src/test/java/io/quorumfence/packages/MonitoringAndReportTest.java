@@ -19,11 +19,11 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Debian's Prometheus as docs/monitoring.md sets it up, and {@code qf report} over ssh, on an installed cell. */
+/** Debian's Prometheus as docs/reference/monitoring.md sets it up, and {@code qf report} on an installed cell. */
 @Nightly
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 class MonitoringAndReportTest {
-    private static final String PAGE = "docs/monitoring.md";
+    private static final String PAGE = "docs/reference/monitoring.md";
 
     @Test
     void anOperatorSeesLostRedundancyAndReportsIt() throws IOException {

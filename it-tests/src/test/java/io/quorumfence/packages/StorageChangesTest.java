@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** docs/operations/storage-change.md under real systemd. The tests share one cell, and each can run alone. */
+/** docs/reference/storage-change.md under real systemd. The tests share one cell, and each can run alone. */
 @Nightly
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StorageChangesTest {

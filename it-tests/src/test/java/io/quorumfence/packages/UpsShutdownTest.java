@@ -78,7 +78,7 @@ class UpsShutdownTest {
 
     private static void followRecipe(SystemdCell cell) throws IOException {
         List<String> blocks = Pattern.compile("(?s)```sh\n(.*?)```")
-                .matcher(Files.readString(Checkout.find().home().resolve("docs/operations/power-down.md")))
+                .matcher(Files.readString(Checkout.find().home().resolve("docs/reference/power-down.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -89,7 +89,8 @@ public final class CellSetupCommand {
                 "It can be repeated, and never overwrites an existing cell."
             })
     int init(
-            @Parameters(paramLabel = "CELL-FILE", description = "hosts and storages; see docs/setup.md") Path file,
+            @Parameters(paramLabel = "CELL-FILE", description = "hosts and storages; see docs/reference/setup.md")
+                    Path file,
             @Mixin Consent consent,
             @Mixin KeyDirectory keys) {
         return Operation.reported(spec, () -> {

@@ -136,7 +136,7 @@ public final class AgentProperties {
         if (cloudStackResets()) {
             warnings.add(file.orElseThrow() + ": CloudStack's own heartbeat script still resets this host when one"
                     + " storage is slow. Set " + REACTION + "=false there and selfFence.reaction: on in agent.yaml,"
-                    + " together with the fencer settings of docs/integrations/cloudstack.md");
+                    + " together with the fencer settings of docs/reference/cloudstack.md");
         } else if (isBypassed() && !ownReaction) {
             warnings.add(file.orElseThrow() + ": " + REACTION
                     + "=false also switches self-fencing off, so this host is never fenced by time or by "

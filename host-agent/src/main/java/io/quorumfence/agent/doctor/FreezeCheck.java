@@ -19,7 +19,8 @@ final class FreezeCheck {
             return List.of();
         }
         Finding possible = FreezeSupport.refusal(config)
-                .map(text -> Finding.fail("freeze", text, "remove the cause or use action stop-vms (docs/freeze.md)"))
+                .map(text -> Finding.fail(
+                        "freeze", text, "remove the cause or use action stop-vms (docs/reference/freeze.md)"))
                 .orElse(Finding.ok("freeze", "the packet filter can hold back the writes of the running VMs"));
         return Stream.concat(Stream.of(possible), lostLocks(Path.of("/")).stream())
                 .toList();
@@ -36,6 +37,7 @@ final class FreezeCheck {
         return Optional.of(Finding.warn(
                 "freeze-nfs-locks",
                 "after an outage longer than the NFSv4 server's lease, resumed guests may get only disk errors",
-                "lengthen that lease, or set nfs.recover_lost_locks=1 (docs/freeze.md#what-a-guest-may-notice)"));
+                "lengthen that lease, or set nfs.recover_lost_locks=1"
+                        + " (docs/reference/freeze.md#what-a-guest-may-notice)"));
     }
 }

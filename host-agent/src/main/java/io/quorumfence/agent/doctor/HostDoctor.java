@@ -52,7 +52,7 @@ public final class HostDoctor {
         findings.addAll(Finding.orOk(
                 start.warnings().stream()
                         .map(text ->
-                                Finding.warn("certificates", text, "renew it: docs/operations/README.md#certificate"))
+                                Finding.warn("certificates", text, "renew it: docs/reference/runbooks.md#certificate"))
                         .toList(),
                 "certificates",
                 "valid for more than 30 days"));

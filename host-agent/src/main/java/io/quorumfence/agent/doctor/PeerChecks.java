@@ -71,7 +71,7 @@ record PeerChecks(AgentConfig config, AgentPages pages) {
             return List.of(Finding.warn(
                     "ssh",
                     "SSH fencing of " + peer.host() + " is not configured",
-                    "set members[].ssh and ssh.keyFile: docs/sibling-ssh.md"));
+                    "set members[].ssh and ssh.keyFile: docs/reference/ssh-fencing.md"));
         }
         SshTarget target = peer.ssh().get();
         List<Finding> findings = new ArrayList<>();
@@ -82,9 +82,9 @@ record PeerChecks(AgentConfig config, AgentPages pages) {
                         "ssh",
                         peer.host() + " at " + address + ": " + login.complaint(),
                         login.err().contains("Host key verification failed")
-                                ? "if the host was reinstalled: docs/operations/reinstall.md"
+                                ? "if the host was reinstalled: docs/reference/reinstall.md"
                                 : "open TCP " + target.port() + " and let " + target.user()
-                                        + " log in: docs/sibling-ssh.md"));
+                                        + " log in: docs/reference/ssh-fencing.md"));
             }
         }
         return findings;

@@ -32,7 +32,7 @@ final class SettingChecks {
                 : Finding.note(
                         "vm-disks",
                         "a VM whose disk fails only here raises an alert, but stays",
-                        "set selfFence: {scope: lost-storage} in agent.yaml; see docs/vm-health.md");
+                        "set selfFence: {scope: lost-storage} in agent.yaml; see docs/reference/vm-health.md");
     }
 
     static Finding hook(HookMode configured, HookPlace.Found found) {
@@ -62,7 +62,7 @@ final class SettingChecks {
                 return Optional.of(Finding.warn(
                         "cloudstack",
                         "CloudStack still resets this host when one storage is slow",
-                        "replace its heartbeat scripts: docs/integrations/cloudstack.md"));
+                        "replace its heartbeat scripts: docs/reference/cloudstack.md"));
             }
         } catch (StartException e) {
             return Optional.of(Finding.warn("cloudstack", String.valueOf(e.getMessage()), "correct " + standard));

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /** Judges what only the running agent knows: its lease, its watchdog, the datagrams it receives and its alerts. */
 final class StatusChecks {
     private static final String WATCHDOG_REMEDY =
-            "load the board's watchdog driver, and unset RuntimeWatchdogSec in systemd: docs/selffence.md";
+            "load the board's watchdog driver, and unset RuntimeWatchdogSec in systemd: docs/reference/self-fencing.md";
 
     private StatusChecks() {}
 
@@ -64,7 +64,7 @@ final class StatusChecks {
     private static String remedy(String code) {
         return AlertCode.of(code)
                 .map(alert -> alert.remedy() + " See " + alert.anchor())
-                .orElse("see docs/operations/README.md of the agent's release");
+                .orElse("see docs/reference/runbooks.md of the agent's release");
     }
 
     private static Finding watchdog(AgentConfig config, StatusMessage.Keeper keeper) {

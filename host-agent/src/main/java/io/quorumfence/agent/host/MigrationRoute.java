@@ -45,7 +45,7 @@ public record MigrationRoute(Transport transport, boolean hasCellKeys) {
             case TCP -> useTls + ", or let libvirt listen on TCP 16509";
             case TLS ->
                 "run qf cell apply, and open TCP 16514 between the hosts"
-                        + (hasCellKeys ? "" : "; see docs/migration.md#your-own-set-up");
+                        + (hasCellKeys ? "" : "; see docs/reference/migration.md#your-own-set-up");
         };
     }
 

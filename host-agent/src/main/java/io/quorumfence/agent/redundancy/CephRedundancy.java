@@ -25,7 +25,7 @@ final class CephRedundancy {
 
     private static final Duration LIMIT = Duration.ofSeconds(15);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String MANUAL = "docs/storages.md#storage-on-the-hosts";
+    private static final String MANUAL = "docs/reference/storages.md#storage-on-the-hosts";
 
     /** The exit codes of a refusal by {@code ok-to-stop}: EBUSY, and EAGAIN while some states are unknown. */
     private static final Set<Integer> REFUSED = Set.of(16, 11);

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The short description of a cell that an operator writes; see docs/setup.md.
+ * The short description of a cell that an operator writes; see docs/reference/setup.md.
  *
  * @param storages entries of agent.yaml
  * @param capacity hosts that the storages have room for

@@ -204,7 +204,8 @@ public final class CellKeyFiles {
 
     PrivateKey authorityKey() throws IOException, GeneralSecurityException {
         if (Files.notExists(cell.resolve("ca.key"))) {
-            throw new IOException(cell.resolve("ca.key") + " is missing. If it is lost, see docs/security.md#keys");
+            throw new IOException(
+                    cell.resolve("ca.key") + " is missing. If it is lost, see docs/reference/security.md#keys");
         }
         String text = SmallFile.text(cell.resolve("ca.key")).replaceAll("-----[A-Z ]+-----|\\s", "");
         return KeyFactory.getInstance("EC")

@@ -90,7 +90,7 @@ record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, 
                 .toList();
         return failures.isEmpty()
                 ? "no host has an agent.yaml of cell " + file.cell() + ". For a new cell, run qf cell init"
-                : "ssh reaches no member of cell " + file.cell() + "; see docs/setup.md#ssh-from-any-host\n  "
+                : "ssh reaches no member of cell " + file.cell() + "; see docs/reference/setup.md#ssh-from-any-host\n  "
                         + String.join("\n  ", failures);
     }
 

@@ -76,7 +76,7 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
                 .filter(host -> !answers(host))
                 .map(host -> host.id() + ": no coordinator with tokens and the cell's certificate answers at "
                         + url(host) + "; start it, or correct coordinators and coordinatorPort in the cell file."
-                        + " For another set-up, see docs/security.md#how-qf-connects")
+                        + " For another set-up, see docs/reference/security.md#how-qf-connects")
                 .toList());
         run(cell.hosts());
         steps.finish("Root can use qf on every host of " + cell.cell() + ".");

@@ -20,7 +20,7 @@ record EtcdSteps(CellState state) {
     private static final String PROGRAM = "/usr/libexec/quorumfence/qf-etcd";
     static final String SURVEY = "[ ! -x " + PROGRAM + " ] || " + PROGRAM + " survey\n";
 
-    private static final String MANUAL = "docs/storages.md#a-lost-majority";
+    private static final String MANUAL = "docs/reference/storages.md#a-lost-majority";
     private static final String MEANWHILE = "No VM was stopped. etcd may have one member less than it should.";
 
     private List<String> wanted() {

@@ -101,7 +101,10 @@ record MigrationFindings(CellFile cell, RemoteShell shell, Transport transport, 
             }
             if (!route.encryptsMemory()) {
                 findings.add(new Finding(
-                        Finding.Level.NOTE, CHECK, "guest memory migrates unencrypted", "see docs/migration.md"));
+                        Finding.Level.NOTE,
+                        CHECK,
+                        "guest memory migrates unencrypted",
+                        "see docs/reference/migration.md"));
             }
             return findings;
         } catch (StartException e) {

@@ -60,7 +60,8 @@ record MigrationSteps(CellFile cell, List<HostState> hosts, Settings recovery, b
                 .filter(host -> wanted && cell.hosts().contains(host.host()))
                 .toList();
         if (members.size() > HOSTS_MAX) {
-            plan.note("Above " + HOSTS_MAX + " hosts, libvirt's TLS is left as it is; see docs/migration.md.");
+            plan.note(
+                    "Above " + HOSTS_MAX + " hosts, libvirt's TLS is left as it is; see docs/reference/migration.md.");
         } else if (members.stream().anyMatch(host -> has(host, "present"))
                 || members.stream().allMatch(host -> foreign(host).isEmpty())) {
             setUp(members, plan);
@@ -183,6 +184,6 @@ record MigrationSteps(CellFile cell, List<HostState> hosts, Settings recovery, b
     }
 
     private static String leftAlone(String sign) {
-        return "libvirt's TLS is left as it is, because " + sign + "; see docs/migration.md#your-own-set-up";
+        return "libvirt's TLS is left as it is, because " + sign + "; see docs/reference/migration.md#your-own-set-up";
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Plans a change of the quorum storages (rule 22). Pure. */
 record StorageSteps(CellState state) {
     private static final String CHANGE = "a change of storages";
-    private static final String MANUAL = "docs/operations/storage-change.md";
+    private static final String MANUAL = "docs/reference/storage-change.md";
 
     private static final String PAUSED = "FAILOVER MAY BE OFF: once the old storages are closed, no VM starts or fails"
             + " over until the agents use the new ones. Running VMs depend on the network. Do not leave it like this.";

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Drains a host or cuts its power, and checks that its VMs move as {@code qf plan} said just before. */
 final class HostOutages {
-    /** Recovery does not promise to know of a change in a host's last moments; see docs/limits.md. */
+    /** Recovery does not promise to know of a change in a host's last moments; see docs/reference/limits.md. */
     private static final Duration PUBLISH = Duration.ofSeconds(3);
 
     private static final Duration DRAIN = Duration.ofSeconds(40);

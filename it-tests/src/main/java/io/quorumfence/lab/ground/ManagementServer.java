@@ -24,7 +24,7 @@ public final class ManagementServer {
         return Command.of(network(), checkout.cliCommand().toArray()).with(words);
     }
 
-    /** A script of docs/integrations with the environment that its README asks for. */
+    /** A script of docs/integrations with the environment that the manual asks for. */
     public Command recipe(String script, Object... words) {
         return recipe(List.of(), script, words);
     }

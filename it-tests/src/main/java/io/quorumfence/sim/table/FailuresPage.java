@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** The manual's tables of failures. Each stands between a marker with its name and the next {@value #END}. */
 final class FailuresPage {
-    static final String PATH = "docs/failures.md";
+    static final String PATH = "docs/reference/failures.md";
 
     private static final String END = "<!-- end -->";
     private static final String HOSTS = " | 2 hosts | 3 hosts | 5 hosts |\n";

@@ -232,7 +232,7 @@ public final class SimCell {
 
     /**
      * From the watchdog's firing to the last instruction: the margin less the flight time. A keeper that is killed
-     * after a late feed spends one timeout of it (docs/limits.md).
+     * after a late feed spends one timeout of it (docs/reference/limits.md).
      */
     long resetNs(SimHost host) {
         long longest = host.config.deadlines().margin().toNanos()

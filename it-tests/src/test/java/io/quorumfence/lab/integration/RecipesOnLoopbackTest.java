@@ -152,7 +152,7 @@ class RecipesOnLoopbackTest {
         Path run = Path.of("/dev/shm", String.valueOf(home.getFileName()));
         found.addAll(secrets.inFilesBelow(run, OWN_FILES));
         for (String host : cell.plan().hosts()) {
-            // The stand-in signs datagrams with this copy of the key (docs/security.md).
+            // The stand-in signs datagrams with this copy of the key (docs/reference/security.md).
             Path page = run.resolve(host).resolve("stand-in");
             assertThat(Files.getPosixFilePermissions(page)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
             found.remove(page + " shows the MAC key's bytes");

@@ -25,7 +25,7 @@ class LimitsTest {
                 .toList();
 
         assertThat(rows).allSatisfy(row -> assertThat(row).hasSize(3).doesNotContain(""));
-        assertThat(rows).allSatisfy(row -> assertThat(row.get(2)).contains("](../limits.md#"));
+        assertThat(rows).allSatisfy(row -> assertThat(row.get(2)).contains("](../reference/limits.md#"));
         assertThat(rows.stream().map(row -> row.get(0)).distinct())
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(Limit.values())
                         .map(limit -> "`" + limit.code() + "`")

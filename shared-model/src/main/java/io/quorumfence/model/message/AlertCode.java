@@ -347,6 +347,6 @@ public enum AlertCode implements Message {
 
     @Override
     public String anchor() {
-        return "docs/operations/README.md#" + heading;
+        return "docs/reference/runbooks.md#" + heading;
     }
 }

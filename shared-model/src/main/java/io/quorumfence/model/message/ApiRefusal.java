@@ -108,6 +108,6 @@ public enum ApiRefusal implements RefusalCode {
 
     @Override
     public String anchor() {
-        return "docs/operations/refusals.md#api-errors";
+        return "docs/reference/refusals.md#api-errors";
     }
 }

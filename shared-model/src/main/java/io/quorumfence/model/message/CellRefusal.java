@@ -120,6 +120,6 @@ public enum CellRefusal implements RefusalCode {
 
     @Override
     public String anchor() {
-        return "docs/operations/refusals.md#fencing-members-and-classes";
+        return "docs/reference/refusals.md#fencing-members-and-classes";
     }
 }

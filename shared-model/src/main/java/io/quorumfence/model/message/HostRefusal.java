@@ -113,6 +113,6 @@ public enum HostRefusal implements RefusalCode {
 
     @Override
     public String anchor() {
-        return "docs/operations/refusals.md#the-destination-host";
+        return "docs/reference/refusals.md#the-destination-host";
     }
 }

@@ -205,6 +205,6 @@ public enum RecoveryRefusal implements RefusalCode {
 
     @Override
     public String anchor() {
-        return "docs/recovery.md#when-a-vm-does-not-come-back";
+        return "docs/reference/recovery.md#when-a-vm-does-not-come-back";
     }
 }

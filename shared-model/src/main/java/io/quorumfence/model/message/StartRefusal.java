@@ -126,6 +126,6 @@ public enum StartRefusal implements RefusalCode {
 
     @Override
     public String anchor() {
-        return "docs/operations/refusals.md#starts";
+        return "docs/reference/refusals.md#starts";
     }
 }

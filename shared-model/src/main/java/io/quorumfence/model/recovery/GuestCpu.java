@@ -19,7 +19,7 @@ public final class GuestCpu {
     public static final String LACKS = "lacks the guest's CPU ";
 
     public static final String REMEDY =
-            "restart the VM with a CPU model that all hosts have; see docs/migration.md#cpus";
+            "restart the VM with a CPU model that all hosts have; see docs/reference/migration.md#cpus";
 
     private GuestCpu() {}
 

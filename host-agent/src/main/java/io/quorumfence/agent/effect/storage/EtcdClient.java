@@ -108,7 +108,7 @@ final class EtcdClient {
             // The text itself says more than the parser does.
         }
         if (text.contains("database space exceeded")) {
-            throw new IOException("its database is full; see \"A full etcd\" in docs/storages.md");
+            throw new IOException("its database is full; see \"A full etcd\" in docs/reference/storages.md");
         }
         String line = text.strip().lines().findFirst().orElse("");
         throw new IOException(

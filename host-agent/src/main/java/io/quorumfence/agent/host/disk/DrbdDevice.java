@@ -43,7 +43,8 @@ final class DrbdDevice implements StorageKind {
     @Override
     public Optional<String> activation(String id, String path) {
         return id.startsWith("drbd ")
-                ? Optional.of("bring the DRBD resource up there, if need be without a disk (docs/drbd.md#linstor)")
+                ? Optional.of(
+                        "bring the DRBD resource up there, if need be without a disk (docs/reference/drbd.md#linstor)")
                 : Optional.empty();
     }
 

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
  * @param host this host's name, by which its peers know it
  */
 record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions options, String host) {
-    private static final String PROMOTION = "install the hook and name the VM's hosts as in docs/drbd.md#promotion";
-    private static final String MIGRATION = "set allow-two-primaries as in docs/drbd.md#live-migration";
+    private static final String PROMOTION =
+            "install the hook and name the VM's hosts as in docs/reference/drbd.md#promotion";
+    private static final String MIGRATION = "set allow-two-primaries as in docs/reference/drbd.md#live-migration";
     private static final Pattern CANNOT_FAIL_WRITES = Pattern.compile("9\\.(0\\.\\d+|1\\.1?\\d|2\\.[0-8])(\\D.*)?");
 
     DiskAnswer state() {
@@ -115,7 +116,7 @@ record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions optio
                     "without DRBD's quorum, a host that is cut off writes on alone, and a failover loses those writes",
                     status.isVersion9()
                             ? "set quorum majority, with a diskless third node if there are two replicas"
-                            : "use DRBD 9 with quorum majority; see docs/drbd.md#old-replicas"));
+                            : "use DRBD 9 with quorum majority; see docs/reference/drbd.md#old-replicas"));
         }
         if (!promotesItself()) {
             all.add(advice(false, noPromotion(), promotion()));

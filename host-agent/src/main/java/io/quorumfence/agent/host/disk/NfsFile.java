@@ -9,7 +9,7 @@ import java.util.List;
 final class NfsFile implements StorageKind {
     private static final String FAILING_MOUNT = "softerr,timeo=50,retrans=2";
     private static final String NO_OWNERS = "set dynamic_ownership = 0 and remember_owner = 0 in /etc/libvirt/qemu.conf"
-            + " (docs/nfs.md#a-host-loses-its-path-to-the-server)";
+            + " (docs/reference/nfs.md#a-host-loses-its-path-to-the-server)";
 
     @Override
     public boolean holds(Disk disk) {
@@ -68,6 +68,6 @@ final class NfsFile implements StorageKind {
                 mount.point() + " holds VM disks on NFSv4, where an outage longer than the server's lease can cost"
                         + " qemu its locks; the guest then gets disk errors until it is restarted",
                 (restarts ? "give the storage network a second link" : "set selfFence.scope: lost-storage")
-                        + " (docs/nfs.md#lost-locks)");
+                        + " (docs/reference/nfs.md#lost-locks)");
     }
 }

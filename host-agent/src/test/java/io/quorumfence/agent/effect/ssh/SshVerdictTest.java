@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of docs/sibling-ssh.md against one real OpenSSH server: what comes back, and what it is taken for. */
+/** The table of docs/reference/ssh-fencing.md, checked against a real OpenSSH server. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @EnabledIf(value = "canRunSshd", disabledReason = "needs root, namespaces and an OpenSSH server")
