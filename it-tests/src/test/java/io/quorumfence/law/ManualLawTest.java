@@ -62,10 +62,24 @@ class ManualLawTest {
 
     @Test
     void linksThatReleasesPrintStillResolve() {
-        assertThat(SourceTree.lines(ROOT.resolve("it-tests/src/test/resources/printed-links.txt")))
-                .filteredOn(line -> !line.startsWith("#"))
+        assertThat(printedLinks()).isNotEmpty().allMatch(link -> resolves(ROOT.resolve("README.md"), link));
+    }
+
+    @Test
+    void stubsExistOnlyForLinksThatReleasesPrint() {
+        assertThat(stubs().map(SourceTree::name))
                 .isNotEmpty()
-                .allMatch(link -> resolves(ROOT.resolve("README.md"), link));
+                .isSubsetOf(printedLinks().map(link -> link.split("#", 2)[0]).toList());
+    }
+
+    @Test
+    void nothingLeadsToAStub() {
+        List<Path> stubs = stubs().map(Path::normalize).toList();
+        assertThat(SOURCES.stream()
+                        .flatMap(file -> targets(file)
+                                .filter(stubs::contains)
+                                .map(stub -> SourceTree.name(file) + ": " + SourceTree.name(stub))))
+                .isEmpty();
     }
 
     @Test
@@ -82,6 +96,25 @@ class ManualLawTest {
                         text(ROOT.resolve("docs/internals/decisions/README.md")))
                 .flatMap(cell -> matches(NUMBER, cell));
         assertThat(cited("[Dd]ecisions?", "0\\d{3}\\b")).isNotEmpty().isSubsetOf(listed.toList());
+    }
+
+    private static Stream<String> printedLinks() {
+        return SourceTree.lines(ROOT.resolve("it-tests/src/test/resources/printed-links.txt")).stream()
+                .filter(line -> !line.startsWith("#"));
+    }
+
+    /** The pages that only say where their text is now. */
+    private static Stream<Path> stubs() {
+        return PAGES.stream().filter(page -> text(page).startsWith("Moved to "));
+    }
+
+    /** The files that a file cites or, if it is a page, links to. */
+    private static Stream<Path> targets(Path file) {
+        Stream<String> links = PAGES.contains(file) ? links(file) : Stream.empty();
+        return Stream.concat(
+                        matches(PAGE_PATH, text(file)).map(path -> ROOT.resolve(path.split("#", 2)[0])),
+                        links.map(link -> file.resolveSibling(link.split("#", 2)[0])))
+                .map(Path::normalize);
     }
 
     /** The numbers in all citations such as "rules 1, 3 and 11". */
