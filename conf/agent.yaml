@@ -265,7 +265,7 @@ security:
   # The cell's key: one line of 64 hex digits (openssl rand -hex 32), the same on all hosts. Anyone who has it can forge
   # heartbeats.
   macKeyFile: /etc/quorumfence/mac.key
-  # Up to 4 further keys to accept while the cell changes its key (docs/reference/maintenance.md). The agent cannot read
+  # Up to 4 further keys to accept while the cell changes its key (docs/reference/security.md). The agent cannot read
   # data that was written with a key that is not listed. Default: none.
   # acceptedMacKeyFiles: [/etc/quorumfence/mac.key.new]
   # PEM files, the key as PKCS#8. A cell has one authority. The certificate's CN and DNS name must equal `host`.

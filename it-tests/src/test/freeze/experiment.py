@@ -1,4 +1,4 @@
-"""Does qf-freeze hold back queued writes? Prints a line of JSON per trial; docs/reference/freeze.md has the method.
+"""Does qf-freeze hold back queued writes? Prints a line of JSON per trial; see docs/internals/freeze-experiment.md.
 
     fetch-kernel.sh    # once, for nfs
     sandbox.sh /usr/bin/python3 /PATH/experiment.py nfs|rbd [TRIAL...]

@@ -64,9 +64,8 @@ class ReferenceLawTest {
                 .map(alert -> row(
                         "[`" + alert.code() + "`](" + alert.anchor().replace("docs/reference/", "") + ")",
                         alert.severity().word(),
-                        alert.sentence(),
-                        alert.remedy()));
-        compare("docs/reference/alerts.md", table(rows, "Code", "Severity", "Meaning", "What to do"));
+                        alert.sentence()));
+        compare("docs/reference/alerts.md", table(rows, "Code", "Severity", "Meaning"));
     }
 
     /** Released messages link to these headings. */

@@ -103,7 +103,8 @@ final class SharedLinkCheck {
                                 + " (which this check cannot see); "
                                 + hold
                                 + "; set selfFence.action: freeze; or lengthen deadlines.self, which delays every"
-                                + " failover by as much. See docs/reference/maintenance.md#planned-network-work");
+                                + " failover by as much."
+                                + " See docs/guide/fencing.md#if-one-switch-carries-everything");
     }
 
     private List<Endpoint> peers() {

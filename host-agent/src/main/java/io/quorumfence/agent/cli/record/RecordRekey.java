@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code record rekey}: the storages' part of a change of the MAC key (docs/reference/maintenance.md). */
+/** {@code record rekey}: the storages' part of a change of the MAC key (docs/reference/security.md). */
 @Command(
         name = "rekey",
         mixinStandardHelpOptions = true,
