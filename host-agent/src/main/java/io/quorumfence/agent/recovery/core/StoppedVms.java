@@ -8,6 +8,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.StoredVm.Copy;
 import io.quorumfence.model.recovery.StoredVm.Presence;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Writes to the catalog the VMs that this host has defined and that run nowhere. */
 final class StoppedVms {
@@ -111,16 +113,32 @@ final class StoppedVms {
     /** The description of a VM that has just stopped waits for its storage, and the host may be about to go off. */
     private void publishAsItRan(VmEntry entry, Stored stored) {
         Machine machine = entry.machine();
-        if (machine == null
-                || !machine.home().equals(self)
-                || !machine.stored().equals(stored.digest())
-                || !Set.copyOf(machine.disks()).equals(Set.copyOf(stored.disks()))) {
+        if (machine == null || !machine.home().equals(self) || !machine.stored().equals(stored.digest())) {
             return;
         }
         catalog.lastDefinition(entry)
                 .map(last -> new Definition(last.persistent(), last.persistent(), false, last.extras()))
-                .map(next -> new Content(Presence.COMPLETE, profile(entry.profile(), stored), machine, next))
+                .map(next -> new Content(
+                        Presence.COMPLETE, profile(entry.profile(), stored), withDisks(machine, stored.disks()), next))
                 .ifPresent(content -> copies.replace(entry.vm(), entry.run(), content, List.of()));
+    }
+
+    /** The definition may name disks that the run did not have. Until this host has read them, no other has the same. */
+    private Machine withDisks(Machine ran, List<String> disks) {
+        List<Part> unread = disks.stream()
+                .filter(need -> !ran.disks().contains(need))
+                .map(need -> Part.of(need, Part.Use.DISK))
+                .toList();
+        Machine machine = ran.madeOf(Stream.concat(
+                        ran.parts().stream().filter(part -> !part.use().writesDisk() || disks.contains(part.need())),
+                        unread.stream())
+                .toList());
+        return unread.isEmpty()
+                ? machine
+                : machine.held(new Machine.Hold(
+                        Machine.Hold.BEHIND,
+                        self + " has not yet read its new disk, "
+                                + unread.get(0).need()));
     }
 
     private void publish(VmId vm, Stored stored, Scan.Described found) {

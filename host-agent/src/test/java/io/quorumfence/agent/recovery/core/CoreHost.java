@@ -12,6 +12,7 @@ import io.quorumfence.model.Rung;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmProfile;
@@ -41,6 +42,8 @@ final class CoreHost {
     Hypervisor.@Nullable Active active;
     Definition definition = new Definition("<domain/>", "", false, Definition.Extras.NONE);
     Scan.Ending ending = new Scan.Ending(Optional.empty(), false, false);
+    List<Part> parts = List.of();
+    List<String> storedDisks = List.of();
     boolean hookEnforces;
     boolean hasSavedImage;
     long nowNs;
@@ -90,12 +93,14 @@ final class CoreHost {
         nowNs += waitNs;
         String digest = definition.persistent();
         Hypervisor.Description found =
-                new Hypervisor.Description(definition, VmProfile.plain("v1", 128), List.of(), digest, "");
+                new Hypervisor.Description(definition, VmProfile.plain("v1", 128), parts, digest, "");
         Scan scan = new Scan(
                 nowNs,
                 cell(),
                 active == null ? Map.of() : Map.of(VM, active),
-                digest.isEmpty() ? Map.of() : Map.of(VM, new Hypervisor.Stored("v1", digest, List.of(), hasSavedImage)),
+                digest.isEmpty()
+                        ? Map.of()
+                        : Map.of(VM, new Hypervisor.Stored("v1", digest, storedDisks, hasSavedImage)),
                 active != null && active.settled()
                         ? Map.of(VM, new Scan.Described(found, Map.of(), List.of()))
                         : Map.of(),

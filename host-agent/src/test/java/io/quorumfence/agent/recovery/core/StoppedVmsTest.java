@@ -29,6 +29,8 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StoppedVmsTest {
     private static final Scan.Cell CELL = new Scan.Cell(Optional.empty(), Set.of(), true);
@@ -148,6 +150,28 @@ class StoppedVmsTest {
         host.end(Hypervisor.End.STOPPED, false, false);
         second.follow(host.core);
         assertThat(second.lookUp()).containsExactly(definition("edited"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"path /root, false", "path /new, true"})
+    void aVmThatRanWithOtherDisksIsPublishedWhileItsStorageHangs(String disk, boolean isUnread) {
+        CoreHost host = new CoreHost(H1);
+        host.definition = definition("a");
+        host.parts = Stream.of("/root", "/plugged")
+                .map(path -> new Part("path " + path, Part.Use.DISK, List.of("export nas:" + path)))
+                .toList();
+        host.storedDisks = List.of(disk);
+        host.active = new Hypervisor.Active(1, true);
+        host.scan();
+
+        host.end(Hypervisor.End.STOPPED, false, false);
+        second.follow(host.core);
+
+        assertThat(second.lookUp()).containsExactly(definition("a"));
+        Machine machine = second.catalog.latestCopies(VM).get(0).machine();
+        assertThat(machine.disks()).containsExactly(disk);
+        assertThat(machine.isHeldFor(Machine.Hold.BEHIND)).isEqualTo(isUnread);
+        assertThat(machine.sharesDisks()).isEqualTo(!isUnread);
     }
 
     @Test
