@@ -129,11 +129,7 @@ final class BalanceCommand implements Callable<Integer> {
             String why = names + " stopped or moved elsewhere meanwhile";
             if (!result.open().isEmpty()) {
                 Recovery.AwayVm stuck = result.open().get(0);
-                why = "VM " + stuck.name() + " stays on " + stuck.host() + ": "
-                        + stuck.detail()
-                                .replace(
-                                        "qf host return " + to + " tries again",
-                                        "a balance skips it until qf vm retry " + stuck.name());
+                why = "VM " + stuck.name() + " stays on " + stuck.host() + ": " + stuck.detail();
                 request(
                         qf,
                         plan,

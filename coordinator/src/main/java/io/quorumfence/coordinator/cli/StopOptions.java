@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.view.Stopping;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the commands that stop a VM or the cell share. */
@@ -12,11 +13,8 @@ final class StopOptions {
     @Nullable
     String cell;
 
-    @Option(names = "--by", paramLabel = "NAME", description = "who does it; default: the current user")
-    private String by = System.getProperty("user.name", "unknown");
-
-    @Option(names = "--why", paramLabel = "TEXT", description = "kept in the audit log")
-    private @Nullable String why;
+    @Mixin
+    private AuditOptions audit = new AuditOptions();
 
     @Option(
             names = "--wait",
@@ -25,11 +23,11 @@ final class StopOptions {
     private @Nullable String wait;
 
     Stopping.PlainRequest request() {
-        return new Stopping.PlainRequest(by, why);
+        return new Stopping.PlainRequest(audit.by, audit.why);
     }
 
     Stopping.TimedRequest request(String deadline) {
-        return new Stopping.TimedRequest(by, why, deadline);
+        return new Stopping.TimedRequest(audit.by, audit.why, deadline);
     }
 
     /** Call it before the change, so that a wrong time changes nothing. */

@@ -45,11 +45,8 @@ final class VmStartCommand implements Callable<Integer> {
             description = "how long to wait for the result; at most and by default 5m")
     private String wait = "5m";
 
-    @Option(names = "--by", paramLabel = "NAME", description = "who does it; default: the current user")
-    private String by = System.getProperty("user.name", "unknown");
-
-    @Option(names = "--why", paramLabel = "TEXT", description = "kept in the audit log")
-    private @Nullable String why;
+    @Mixin
+    private AuditOptions audit = new AuditOptions();
 
     @Override
     public Integer call() {
@@ -57,7 +54,7 @@ final class VmStartCommand implements Callable<Integer> {
         CoordinatorClient.Answer answer = qf.client()
                 .post(
                         vm.path("/start"),
-                        ApiJson.object(new Requests.VmStart(host, from, force, wait, by, why)),
+                        ApiJson.object(new Requests.VmStart(host, from, force, wait, audit.by, audit.why)),
                         Duration.ZERO);
         if (ApiRefusal.NOT_FOUND.is(answer.text("code"))) {
             throw new CliFault(

@@ -162,7 +162,10 @@ final class Returns {
     private static Optional<String> obstacle(Pass pass, VmEntry entry, Home home) {
         return immobility(pass, entry)
                 .or(() -> Aborts.latest(entry)
-                        .map(abort -> Aborts.worded(abort) + "; qf host return " + home.host() + " tries again"))
+                        .map(abort -> Aborts.worded(abort)
+                                + (isOwnersChoice(pass, entry)
+                                        ? "; qf vm retry " + entry.profile().name() + " allows another attempt"
+                                        : "; qf host return " + home.host() + " tries again")))
                 .or(() -> pass.placer
                         .objection(entry, VmFailure.Kind.MIGRATION, home.host(), !isOwnersChoice(pass, entry))
                         .map(why -> worded(entry, home.host(), why)));
