@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.quorumfence</groupId>
     <artifactId>quorumfence</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
 
   <artifactId>host-agent</artifactId>
