@@ -2,6 +2,7 @@ package io.quorumfence.agent.setup;
 
 import io.quorumfence.agent.doctor.Parallel;
 import io.quorumfence.config.StorageSpec;
+import io.quorumfence.receiver.ReceiverSection;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +90,7 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
 
     private void prepare(CellState state, List<HostSurvey> surveys, AppliedFile applied, Plan plan) {
         List<HostState> hosts = state.hosts();
-        GeneratedFiles files = new GeneratedFiles(cell);
+        GeneratedFiles files = new GeneratedFiles(state.file());
         for (HostState host : hosts) {
             plan.step(
                     "make keys in " + keys.directory() + " and a shadow-mode configuration, and copy them to "
@@ -100,6 +101,7 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
                         tools.agent(host).keep(applied);
                     });
         }
+        checkCoordinators(state.file(), plan);
         EtcdSteps etcd = new EtcdSteps(state);
         etcd.certify(hosts, plan);
         etcd.grow(hosts, List.of(), plan);
@@ -117,6 +119,22 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
                     tools.agent(host).requireStorages();
                     return host;
                 }));
+    }
+
+    /** Only a coordinator knows its settings. It checks them while a repeated run can still take a corrected cell file. */
+    private void checkCoordinators(CellFile file, Plan plan) {
+        if (file.options().coordinator().keySet().stream().allMatch(ReceiverSection.KEY::equals)) {
+            return;
+        }
+        String draft = new GeneratedFiles(file).coordinatorDraft();
+        for (CellFile.Host host : file.coordinators()) {
+            plan.step(
+                    "check the coordinator's settings on " + host.id(),
+                    UNFINISHED,
+                    tools -> shell.run(
+                            host,
+                            keys.forCoordinator(host) + new ConfigFile(shell, host, "coordinator").checking(draft)));
+        }
     }
 
     /** Never with --force-erase, so storage-init refuses whatever holds data. */

@@ -13,10 +13,12 @@ record ConfigFile(RemoteShell shell, CellFile.Host host, String service) {
             + "/usr/libexec/quorumfence/qf-coordinator-java -XX:TieredStopAtLevel=1"
             + " -cp \"$lib/coordinator.jar:$lib/lib/*\" io.quorumfence.coordinator.app.CoordinatorMain";
 
-    private static final String REPLACE = """
+    private static final String CHECK = """
             config=%s
             trap 'rm -f $config.new' EXIT
             %s --check --config $config.new
+            """;
+    private static final String REPLACE = """
             chown --reference=$config $config.new
             chmod --reference=$config $config.new
             cp -p $config $config.%s
@@ -79,11 +81,13 @@ record ConfigFile(RemoteShell shell, CellFile.Host host, String service) {
     }
 
     private void write(String text, String suffix) {
+        shell.run(host, checking(text) + REPLACE.formatted(suffix, restartDue(service)));
+    }
+
+    /** A script that fails if the host's program refuses this text. */
+    String checking(String text) {
         String check = service.equals("agent") ? "qf-agent" : CHECK_COORDINATOR;
-        shell.run(
-                host,
-                Scripts.replace(path() + ".new", "600", text)
-                        + REPLACE.formatted(path(), check, suffix, restartDue(service)));
+        return Scripts.replace(path() + ".new", "600", text) + CHECK.formatted(path(), check);
     }
 
     void record(Settings written) {

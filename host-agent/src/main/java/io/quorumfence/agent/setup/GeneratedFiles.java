@@ -118,6 +118,17 @@ record GeneratedFiles(CellFile cell) {
         return dump("coordinator", coordinatorSettings().tree());
     }
 
+    /** Without the tokens and the receivers' secrets, which a host gets only when its coordinator starts. */
+    String coordinatorDraft() {
+        Settings all = coordinatorSettings();
+        List<Settings> cells = all.list("cells").stream()
+                .map(entry -> entry.with(ReceiverSection.KEY, null))
+                .toList();
+        return dump(
+                "coordinator",
+                all.withList("cells", cells).with("access.tokens", null).tree());
+    }
+
     Settings coordinatorSettings() {
         int agentPort = agentConfig().ports().http();
         Map<String, Object> entry =

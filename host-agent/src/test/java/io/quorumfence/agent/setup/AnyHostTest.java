@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AnyHostTest {
     private static final String FILE = hosts(1, 2, 3) + "recovery: {mode: restart}\n";
     private static final String TTL = "coordinator: {permit: {ttl: 3m}}\n";
+    private static final String BMC =
+            "agent: {power: {hosts: [{host: h1, levels: [{devices: [{agent: fence_ipmilan}]}]}]}}\n";
     private static final List<String> ALL = List.of("h1", "h2", "h3");
     private static final ApplyOptions OVERWRITE = new ApplyOptions(true, false, false, Set.of(), Set.of());
     private static final ApplyOptions AUTHORITY =
@@ -170,12 +172,29 @@ class AnyHostTest {
     }
 
     @Test
+    void aCellThatBeginsWithFenceDevicesSwitchesHostsOnAgain(@TempDir Path place) throws IOException {
+        FakeCell fresh = new FakeCell(place, hosts(1, 2) + BMC);
+        assertThat(fresh.read("h2", "agent.yaml")).contains("switchOn: true");
+    }
+
+    @Test
+    void initCanBeRepeatedAfterAMistakeInTheCoordinatorsSettings(@TempDir Path place) throws IOException {
+        assertThatThrownBy(() -> new FakeCell(place, hosts(1, 2) + "coordinator: {unknownKey: 1}"))
+                .hasMessageContainingAll("h1", "unknownKey");
+
+        FakeCell fresh = new FakeCell(place, hosts(1, 2) + TTL);
+        for (String file : List.of("coordinator.yaml", AppliedFile.NAME)) {
+            assertThat(fresh.read("h1", file)).contains("ttl: 3m").doesNotContain("unknownKey");
+        }
+        assertThat(fresh.file("h1", "coordinator.yaml.new")).doesNotExist();
+    }
+
+    @Test
     void onlyANewCellSwitchesHostsOnAgainByDefault() throws IOException {
-        String bmc = "agent: {power: {hosts: [{host: h1, levels: [{devices: [{agent: fence_ipmilan}]}]}]}}\n";
         assertThat(cell.read("h2", "agent.yaml")).doesNotContain("switchOn");
-        apply("h1", FILE + bmc);
+        apply("h1", FILE + BMC);
         assertThat(cell.read("h2", "agent.yaml")).contains("switchOn: true");
-        apply("h1", FILE + bmc.replace("{hosts:", "{switchOn: false, hosts:"));
+        apply("h1", FILE + BMC.replace("{hosts:", "{switchOn: false, hosts:"));
         assertThat(cell.read("h2", "agent.yaml"))
                 .as("release 0.4 refuses the key")
                 .doesNotContain("switchOn");
@@ -184,7 +203,7 @@ class AnyHostTest {
             Path kept = cell.file(host, AppliedFile.NAME);
             Files.writeString(kept, Files.readString(kept).replace(",\"switchesOn\":true", ""));
         }
-        apply("h1", FILE + bmc);
+        apply("h1", FILE + BMC);
         assertThat(cell.read("h2", "agent.yaml")).as("a cell of release 0.4").doesNotContain("switchOn");
     }
 

@@ -67,6 +67,7 @@ final class FakeCell implements RemoteShell {
                 esac
             }
             alias qf-agent=agent
+            coordinator() { for last; do :; done; ! grep unknownKey "$last" >&2; }
             qf() {
                 case $1$2 in
                 tokencreate)
@@ -175,7 +176,7 @@ final class FakeCell implements RemoteShell {
         try {
             Path root = prepared(name);
             String local = PATH_OR_TEXT
-                    .matcher(script.replace("/usr/libexec/quorumfence/qf-coordinator-java", ":")
+                    .matcher(script.replace("/usr/libexec/quorumfence/qf-coordinator-java", "coordinator")
                             .replace("command -v qf-agent", "true"))
                     .replaceAll(found -> Matcher.quoteReplacement(found.group(1) == null ? found.group() : root + "/"));
             ProgramRun run =
