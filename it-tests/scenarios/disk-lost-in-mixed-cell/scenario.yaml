@@ -1,5 +1,5 @@
 tier: nightly
-version: latest-release
+version: 6c12e481
 profile: normal
 recovery: restart
 settings:

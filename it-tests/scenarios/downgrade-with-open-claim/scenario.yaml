@@ -1,5 +1,5 @@
 tier: nightly
-version: latest-release
+version: 6c12e481
 hosts: 3
 storages: 3
 profile: normal

@@ -2,7 +2,7 @@ tier: nightly
 recovery: restart
 profile: normal
 settings: {hook: {mode: enforce}}
-version: latest-release
+version: 6c12e481
 vms: [{name: v1, on: h1}]
 steps:
   - virsh: {on: h1, vm: v1, say: "define {xml}"}

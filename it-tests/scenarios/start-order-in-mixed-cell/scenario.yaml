@@ -1,7 +1,7 @@
 tier: nightly
 recovery: restart
 profile: normal
-version: latest-release
+version: 6c12e481
 vms:
   - {name: db, on: h3, idle: 1}
   - {name: app, on: h1, idle: 1}

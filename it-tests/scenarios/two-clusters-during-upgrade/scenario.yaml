@@ -1,6 +1,6 @@
 tier: nightly
 profile: normal
-version: latest-release
+version: 6c12e481
 vms: [{name: v1, on: h1}]
 steps:
   - upgrade-agent: h1
