@@ -85,7 +85,7 @@ class ManualLawTest {
     @Test
     void citedRulesAreListed() {
         String page = text(ROOT.resolve("docs/internals/safety.md"));
-        Stream<String> listed = matches(Pattern.compile("(?m)^(\\d+)\\. "), page.substring(page.indexOf("## Rules")));
+        Stream<String> listed = matches(Pattern.compile("(?m)^### (\\d+)\\. "), page);
         assertThat(cited("[Rr]ules?", "\\d{1,2}[a-z]?\\b")).isNotEmpty().isSubsetOf(listed.toList());
     }
 

@@ -26,19 +26,19 @@ final class HangingHostMutants {
                         "Math.max(sinceNs, offeredNs)",
                         "sinceNs",
                         "hung-last-to-return"),
-                Mutant.of("fence-order-spares-host", "0130")
+                Mutant.of("fence-order-spares-host", "31")
                         .core("ResetDesk.java", "s.policy.oweReset();", "")
                         .shownBy("hung-libvirt"),
-                Mutant.of("reset-without-votes", "0130")
+                Mutant.of("reset-without-votes", "31")
                         .core("ResetDesk.java", "votes < Quorum.blocking(living.size())", "false")
                         .shownBy("hung-refused"),
-                Mutant.of("reset-counts-no-stand-in", "0130")
+                Mutant.of("reset-counts-no-stand-in", "31")
                         .core("ResetDesk.java", "(asks ? ", "(false ? ")
                         .shownBy("hung-beside-stand-in"),
-                Mutant.of("reset-counts-every-stand-in", "0130")
+                Mutant.of("reset-counts-every-stand-in", "31")
                         .core("ResetDesk.java", ".filter(AckRequest::votes)", "")
                         .shownBy("hung-beside-old-stand-in"),
-                Mutant.of("reset-without-claimer", "0130")
+                Mutant.of("reset-without-claimer", "31")
                         .core("ResetDesk.java", "(asks ? ", "(true ? ")
                         .shownBy("hung-beside-stand-ins"),
                 Mutant.of("crash-needs-libvirt", "13")
@@ -50,13 +50,13 @@ final class HangingHostMutants {
                                 "s.inventory.showsEnds(s.context.asksForEachStart())",
                                 "listed.complete()")
                         .shownBy("hung-libvirt-late-write"),
-                Mutant.of("reset-counts-only-heard-hosts", "0130")
+                Mutant.of("reset-counts-only-heard-hosts", "31")
                         .core("ResetDesk.java", "seenByOthers(s, record, nowNs));", "0);")
                         .shownBy("hung-reset-unheard-voter"),
-                Mutant.of("reset-ends-ignored-vm", "0130")
+                Mutant.of("reset-ends-ignored-vm", "31")
                         .core("ResetDesk.java", "hanging.stream().anyMatch(s.replica::spares)", "false")
                         .shownBy("hung-ignored-vm"),
-                Mutant.of("reset-on-hold", "0130")
+                Mutant.of("reset-on-hold", "31")
                         .core("ResetDesk.java", "s.lease.isOnHold(nowNs)", "false")
                         .shownBy("hung-refused"));
     }

@@ -37,7 +37,7 @@ public record Attack(String name, String what, Supplier<String> script) {
         }
     }
 
-    static List<Attack> all() {
+    public static List<Attack> all() {
         return Stream.concat(ofFencing(), ofRecovery()).flatMap(List::stream).toList();
     }
 

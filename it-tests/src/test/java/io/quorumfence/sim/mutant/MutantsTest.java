@@ -91,7 +91,7 @@ class MutantsTest {
     void theyTakeOutEveryRule() {
         Set<String> rules = Mutants.all().stream().map(Mutant::rule).collect(Collectors.toCollection(TreeSet::new));
         List<String> all =
-                IntStream.rangeClosed(1, 19).mapToObj(Integer::toString).toList();
+                IntStream.rangeClosed(1, 31).mapToObj(Integer::toString).toList();
         assertThat(rules).containsAll(all);
         assertThat(Mutants.all()).hasSizeGreaterThanOrEqualTo(30);
     }
