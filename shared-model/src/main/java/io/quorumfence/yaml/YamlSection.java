@@ -139,7 +139,7 @@ public final class YamlSection {
     }
 
     public String needText(String key) {
-        return need(text(key), key);
+        return need(node(key).flatMap(given -> text(key)), key);
     }
 
     /** A text that is an id or another type of its own. */
@@ -169,7 +169,7 @@ public final class YamlSection {
     }
 
     public Path needAbsolute(String key) {
-        return need(absolute(key), key);
+        return need(node(key).flatMap(given -> absolute(key)), key);
     }
 
     /** Any number of paths; none when the key is left out. */

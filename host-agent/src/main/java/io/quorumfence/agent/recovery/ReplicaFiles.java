@@ -59,7 +59,7 @@ final class ReplicaFiles {
         try {
             return Messages.readResponse(Messages.parse(json), type);
         } catch (InvalidMessage e) {
-            throw new IOException("it is not a valid catalog entry");
+            throw new IOException("its content is damaged or has an unknown format");
         }
     }
 

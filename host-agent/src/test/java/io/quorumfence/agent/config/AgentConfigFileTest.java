@@ -220,8 +220,11 @@ class AgentConfigFileTest {
                         "mackeyfile:",
                         "unknown key 'mackeyfile' in security; did you mean 'macKeyFile'?"),
                 Arguments.of("storages:", "disks:", "'disks' is not a key of this version; use 'storages'"),
+                Arguments.of("cell: lab1", "cell:", "cell: is empty"),
                 Arguments.of(
-                        "cell: lab1", "cell:", "cell: is empty; give a value or leave the key out for the default"),
+                        "cell: lab1",
+                        "cell: lab1\nrho:",
+                        "rho: is empty; give a value or leave the key out for the default"),
                 Arguments.of(
                         "cell: lab1",
                         "cell: a b",
