@@ -121,7 +121,7 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
                 }));
     }
 
-    /** Only a coordinator knows its settings. It checks them while a repeated run can still take a corrected cell file. */
+    /** The coordinators check their settings while a repeated run can still take a corrected cell file. */
     private void checkCoordinators(CellFile file, Plan plan) {
         if (file.options().coordinator().keySet().stream().allMatch(ReceiverSection.KEY::equals)) {
             return;
