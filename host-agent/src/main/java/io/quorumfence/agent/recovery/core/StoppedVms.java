@@ -123,7 +123,7 @@ final class StoppedVms {
                 .ifPresent(content -> copies.replace(entry.vm(), entry.run(), content, List.of()));
     }
 
-    /** The definition may name disks that the run did not have. Until this host has read them, no other has the same. */
+    /** The definition may name disks that the run lacked. Until this host has read them, no other has the same. */
     private Machine withDisks(Machine ran, List<String> disks) {
         List<Part> unread = disks.stream()
                 .filter(need -> !ran.disks().contains(need))
