@@ -92,7 +92,12 @@ finish() { # [FURTHER-PROGRAM]...
   install -m 755 "$scripts"/p* "$root/DEBIAN"
   # Almost all of it are jars, which are compressed already.
   dpkg-deb --root-owner-group -Zgzip -z1 --build "$root" "$out" >/dev/null
-  [ "$format" != rpm ] || bash "$here/rpm.sh" "$root" "$scripts/rpm.spec" "$out"
+  [ "$format" = rpm ] || return 0
+  if [ -f "$scripts/quorumfence.cil" ]; then # written for Red Hat's policy, not for Debian's
+    install -D -m 644 -t "$root/usr/share/selinux/packages" "$scripts/quorumfence.cil"
+    install -m 755 "$here/bin/qf-selinux" "$root/usr/libexec/quorumfence"
+  fi
+  bash "$here/rpm.sh" "$root" "$scripts/rpm.spec" "$out"
 }
 
 natives() { # DIRECTORY
@@ -114,7 +119,7 @@ agent() {
   for prefix in ceph- drbd- drbd@ linstor-; do
     install -D "$home/conf/systemd/storage.conf" "$root/lib/systemd/system/$prefix.service.d/quorumfence.conf"
   done
-  mkdir -p "$root/usr/libexec/quorumfence" "$root/usr/bin" "$root/usr/sbin" \
+  mkdir -p "$root/usr/libexec/quorumfence" "$root/usr/bin" "$root/usr/sbin" "$root/usr/lib/quorumfence/qf-java" \
     "$root/usr/share/doc/$package/examples" "$root/etc/libvirt/hooks/qemu.d"
   natives "$root/usr/libexec/quorumfence"
   find "$root/usr/libexec/quorumfence" -type f ! -name qf-drbd-demote -exec strip {} +
@@ -139,7 +144,7 @@ coordinator() {
   begin quorumfence-coordinator
   program coordinator
   units coordinator reboot
-  mkdir -p "$root/usr/bin" "$root/usr/share/doc/$package/examples"
+  mkdir -p "$root/usr/bin" "$root/usr/share/doc/$package/examples" "$root/usr/lib/quorumfence/qf-coordinator-java"
   install -D "$here/bin/qf-java" "$root/usr/libexec/quorumfence/qf-coordinator-java"
   cp "$here/bin/qf" "$root/usr/bin"
   cp "$home/conf/coordinator.yaml" "$home/conf/grafana/quorumfence.json" "$root/usr/share/doc/$package/examples"

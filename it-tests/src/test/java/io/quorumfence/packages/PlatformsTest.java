@@ -10,12 +10,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The RPMs, installed by rpm on a spare host of this machine's distribution, and hosts that are set up differently. */
 @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
@@ -55,7 +59,8 @@ class PlatformsTest {
         assertThat(host.check("readlink -e " + HOOK + "; qf --help; qf-agent storage check /run"))
                 .contains("/usr/sbin/qf-hook", "Usage: qf", "/run: fit");
         host.check("HOME=/root rpm -e quorumfence-agent quorumfence-coordinator quorumfence-integrations");
-        assertThat(host.run("test -L " + HOOK + " -o -e /usr/share/quorumfence").code())
+        assertThat(host.run("test -L " + HOOK + " -o -e /usr/share/quorumfence -o -e /usr/lib/quorumfence")
+                        .code())
                 .isEqualTo(1);
     }
 
@@ -69,6 +74,38 @@ class PlatformsTest {
                 qf-agent --help""")).contains("Usage: qf-agent");
         assertThat(host.run("mount -t tmpfs none /usr/lib/jvm; qf --help").err())
                 .contains("no Java 17 or later");
+    }
+
+    /** This Java, and each other one of the machine that the product supports. */
+    static Set<Path> javas() throws IOException {
+        Set<Path> homes =
+                new TreeSet<>(Set.of(Path.of(System.getProperty("java.home")).toRealPath()));
+        String find = "grep -lE '^JAVA_VERSION=.(1[7-9]|[2-9][0-9])' /usr/lib/jvm/*/release";
+        for (String release : Command.of("sh", "-c", find).run().out().lines().toList()) {
+            homes.add(Path.of(release).resolveSibling(".").toRealPath());
+        }
+        return homes;
+    }
+
+    /** The agent reads Java's trust store for its first alert, which may come months after its start. */
+    @ParameterizedTest
+    @MethodSource("javas")
+    void servicesOutliveTheRemovalOfTheirJava(Path java) throws IOException {
+        String steps = Files.readString(Checkout.find().home().resolve("it-tests/src/test/packages/java-upgrade.sh"));
+        host.check(steps + "copy_java '" + java + "'; configure");
+        host.check(steps + "start agent root 7443");
+        host.check(steps + "start coordinator quorumfence 8080");
+
+        host.check("rm -r /usr/lib/jvm/old");
+
+        assertThat(host.check(steps + "first_alert")).contains("\"state\":\"raised\"");
+        assertThat(host.check("qf status || true")).contains("h1", "h2");
+        assertThat(host.check("cat /run/{agent,coordinator}.log"))
+                .as("the JVM's own complaints")
+                .doesNotContain("WARNING:", "VM warning", "[warning]", "[error]", "Error");
+        assertThat(host.check("grep -sh /jvm/old/ /proc/[0-9]*/maps || true"))
+                .as("removed files that a service runs from")
+                .isEmpty();
     }
 
     @Test
