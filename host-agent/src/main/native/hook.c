@@ -161,14 +161,15 @@ static int hook(const char *path, char **words) {
         return EXIT_OK;
     (void)alarm(CONF_S); /* a disk that hangs ends the hook by a signal, and that refuses too */
     enum conf_read read = conf_read(path, &conf);
+    bool denied = read == CONF_WRONG && errno == EACCES;
     (void)alarm(0);
     if (read == CONF_NONE || (read == CONF_OK && conf.mode == MODE_OFF) || (read == CONF_WRONG && !asks))
         return EXIT_OK;
     if (started)
         return confirm_arrival(&conf, words[0]);
     if (read == CONF_WRONG) {
-        say(NAME, "VM %.64s does not start here: %s cannot be used; start the agent, which rewrites it", words[0],
-            path);
+        say(NAME, "VM %.64s does not start here: %s cannot be used; %s", words[0], path,
+            denied ? DENIED : "start the agent, which rewrites it");
         return REFUSED;
     }
     struct outcome *outcome =

@@ -18,9 +18,13 @@ struct hook_conf {
     char libvirt_root[100]; /* above etc/libvirt and run/libvirt; empty for "/" */
 };
 
+/* The hook runs as root, so EACCES comes from a security module. */
+#define DENIED "permission denied, probably by SELinux or AppArmor; run qf doctor"
+
 enum conf_read { CONF_OK, CONF_NONE, CONF_WRONG };
 
-/* NONE: there is no such file, so nobody has ever asked for a hook here. WRONG: there is, and it cannot be used. */
+/* NONE: there is no such file, so nobody has ever asked for a hook here. WRONG: there is, and it cannot be used;
+ * errno is then EACCES if access was denied. */
 enum conf_read conf_read(const char *path, struct hook_conf *conf);
 
 /* Takes the UUID from a domain's XML on fd, and reads the rest of it away. False: there is none, or no end by then. */

@@ -111,7 +111,9 @@ static int connected(const struct hook_conf *conf, int64_t deadline_ns, const ch
     while (connect(fd, (const struct sockaddr *)&to, sizeof to) != 0) {
         /* EAGAIN: an agent that is paused, with others waiting before us. */
         if (errno != EAGAIN || raw_now() >= deadline_ns || nanosleep(&pause, NULL) != 0) {
-            *why = errno == EAGAIN ? "the agent does not answer" : "the agent is not running";
+            *why = errno == EAGAIN   ? "the agent does not answer"
+                   : errno == EACCES ? "the hook cannot reach the agent's socket: " DENIED
+                                     : "the agent is not running";
             (void)close(fd); /* never connected */
             return -1;
         }

@@ -63,6 +63,7 @@ enum conf_read conf_read(const char *path, struct hook_conf *conf) {
     uint64_t number = 0;
     if (!read_small(path, text, sizeof text))
         return errno == ENOENT ? CONF_NONE : CONF_WRONG;
+    errno = 0;
     if (!value_of(text, "mode", word, sizeof word) || !mode_of(word, &conf->mode))
         return CONF_WRONG;
     if (!value_of(text, "socket", conf->socket, sizeof conf->socket) || !word_is_absolute_path(conf->socket))

@@ -127,7 +127,8 @@ void begin_migration(const struct hook_conf *conf, const char *domain, struct ou
         xml_keep_tpm_state();
     const char *failed = ticket_issue(conf, domain, &ticket);
     if (failed != NULL) {
-        (void)snprintf(text, sizeof text, "no-mark: the hook cannot %s: %s", failed, strerror(errno));
+        (void)snprintf(text, sizeof text, "no-mark: the hook cannot %s: %s", failed,
+                       errno == EACCES ? DENIED : strerror(errno));
         refuse(outcome, text);
     } else if (!xml_marked(STDOUT_FILENO, ticket)) {
         refuse(outcome, "no-mark: the hook cannot add its marker to the VM's definition (1 MiB at most)");

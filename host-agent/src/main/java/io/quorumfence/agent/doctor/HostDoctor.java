@@ -57,6 +57,7 @@ public final class HostDoctor {
                 "certificates",
                 "valid for more than 30 days"));
         findings.add(SettingChecks.hook(config.cell().hook().mode(), hook(config)));
+        findings.addAll(SelinuxCheck.ofHost(config.run()));
         findings.add(SettingChecks.vmDisks(config.cell()));
         TwoHostCheck.of(config.cell()).ifPresent(findings::add);
         SettingChecks.cloudStack(read.properties(), CLOUDSTACK).ifPresent(findings::add);

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +47,7 @@ class HookProgramTest {
     private Function<RequestObservation, ReplyCommand> core =
             asked -> new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50);
     private HookServer server;
+    private List<String> launcher = List.of();
     private Duration deadline = Duration.ofSeconds(30);
 
     private record Ended(int code, String err, long millis) {}
@@ -96,6 +98,7 @@ class HookProgramTest {
                     Natives.program("qf-hook").toString(),
                     "--conf",
                     dir.resolve("hook").toString()));
+            command.addAll(0, launcher);
             command.addAll(Arrays.asList(words));
             long began = System.nanoTime();
             Process process = new ProcessBuilder(command)
@@ -158,6 +161,22 @@ class HookProgramTest {
         serve(HookMode.WARN);
 
         assertThat(start().code()).isZero();
+    }
+
+    @Test
+    void deniedAccessPointsToTheDoctor() throws IOException {
+        serve(HookMode.ENFORCE);
+        if (Files.getAttribute(dir, "unix:uid").equals(0)) {
+            launcher = List.of("setpriv", "--bounding-set=-all", "--inh-caps=-all");
+        }
+        for (String file : List.of(HookServer.SOCKET, "hook")) {
+            Files.setPosixFilePermissions(dir.resolve(file), Set.of());
+
+            Ended ended = start();
+
+            assertThat(ended.code()).isEqualTo(1);
+            assertThat(ended.err()).contains(file.equals("hook") ? "cannot be used" : "socket", "SELinux", "qf doctor");
+        }
     }
 
     @Test
