@@ -301,7 +301,7 @@
           <configuration>
             <!-- Huge pages save CPU time on a virtual machine; .mvn/jvm.config gives them to Maven too. -->
             <!-- Vert.x encrypts each TLS key in memory. With the default of 10,000 rounds, that is half of an API test. -->
-            <argLine>${argLine.jvm} -XX:+UseTransparentHugePages ${hazelcast.jvm.args} -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true -Dkeystore.pkcs12.keyPbeIterationCount=1 ${argLine.extra}</argLine>
+            <argLine>${argLine.jvm} -XX:+UseTransparentHugePages ${hazelcast.jvm.args} --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true -Dkeystore.pkcs12.keyPbeIterationCount=1 ${argLine.extra}</argLine>
             <forkCount>${test.jvms}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <properties>

@@ -41,6 +41,11 @@ public class LibvirtXml {
     private static DocumentBuilder newParser() throws ParserConfigurationException {
         DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultNSInstance();
         factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+        // Java 25's default limits refuse metadata that libvirt accepts. Without a doctype, no entity can expand.
+        factory.setAttribute("jdk.xml.elementAttributeLimit", "10000");
+        factory.setAttribute("jdk.xml.maxElementDepth", "0");
+        factory.setAttribute("jdk.xml.maxGeneralEntitySizeLimit", "0");
+        factory.setAttribute("jdk.xml.totalEntitySizeLimit", "0");
         DocumentBuilder parser = factory.newDocumentBuilder();
         parser.setErrorHandler(new DefaultHandler());
         return parser;
