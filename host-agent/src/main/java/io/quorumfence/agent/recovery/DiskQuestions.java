@@ -7,6 +7,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,11 @@ import java.util.function.BooleanSupplier;
 final class DiskQuestions implements HookDisks {
     private static final long AGAIN_MS = 50;
 
+    /** A refused start asks the peers again after so many attempts. */
+    private static final int ATTEMPTS_PER_QUESTION = 10;
+
     private final Host host;
+    private final ChangedVms changedVms;
     private final BooleanSupplier keepsCatalog;
     private final CompletableFuture<Boolean> synced;
 
@@ -27,8 +32,9 @@ final class DiskQuestions implements HookDisks {
      * @param keepsCatalog may block for some seconds after the agent's start
      * @param synced completes when every peer's catalog has been fetched, or tried
      */
-    DiskQuestions(Host host, BooleanSupplier keepsCatalog, CompletableFuture<Boolean> synced) {
+    DiskQuestions(Host host, ChangedVms changedVms, BooleanSupplier keepsCatalog, CompletableFuture<Boolean> synced) {
         this.host = host;
+        this.changedVms = changedVms;
         this.keepsCatalog = keepsCatalog;
         this.synced = synced;
     }
@@ -43,10 +49,15 @@ final class DiskQuestions implements HookDisks {
         DiskGuard.Request request = ordered.isPresent() ? ordered.get() : read(vm, incoming, start);
         long begunNs = System.nanoTime();
         Map<VmId, List<Part>> present = new HashMap<>();
-        while (true) {
+        List<DiskGuard.Changed> changed = new ArrayList<>();
+        for (int attempts = 0; ; attempts++) {
+            if (ordered.isEmpty() && attempts % ATTEMPTS_PER_QUESTION == 0) {
+                changed.clear();
+                changed.addAll(changedVms.gather(request, host.cell().get()));
+            }
             Optional<String> refusal = host.replica()
-                    .call(core ->
-                            core.disks().admit(request, present, host.cell().get(), System.nanoTime()));
+                    .call(core -> core.disks()
+                            .admit(request, present, changed, host.cell().get(), System.nanoTime()));
             if (refusal.isEmpty()
                     || host.replica().call(core -> core.disks().givesUp(refusal.get(), begunNs, System.nanoTime()))) {
                 return refusal;

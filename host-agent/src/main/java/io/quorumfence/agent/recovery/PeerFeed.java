@@ -3,7 +3,6 @@ package io.quorumfence.agent.recovery;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.agent.recovery.core.Bundle;
-import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
@@ -43,14 +42,9 @@ final class PeerFeed {
         this.replica = replica;
     }
 
-    /**
-     * Uses a Vert.x of its own, so that a large catalog never delays a heartbeat.
-     *
-     * @return completes when each peer's catalog has been fetched once, or that has failed
-     */
-    static CompletableFuture<Void> followAll(PeerSettings peers, Replica replica) {
-        Vertx vertx = Vertx.vertx(LoopOptions.small());
-        PeerClient client = peers.client(vertx, Duration.ofMillis(WAIT_MS));
+    /** Completes when each peer's catalog has been fetched once, or that has failed. */
+    static CompletableFuture<Void> followAll(Vertx vertx, PeerClient client, PeerSettings peers, Replica replica) {
+
         List<PeerFeed> feeds = peers.doors().keySet().stream()
                 .map(peer -> new PeerFeed(vertx, client, peer, replica))
                 .toList();

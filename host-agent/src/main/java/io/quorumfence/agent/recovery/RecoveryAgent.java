@@ -5,6 +5,7 @@ import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.alert.AlertLedger;
 import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.recovery.core.Bundle;
@@ -14,6 +15,7 @@ import io.quorumfence.agent.recovery.core.VmLookup;
 import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
@@ -31,10 +33,12 @@ import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.wire.api.StatusMessage;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -80,6 +84,7 @@ public final class RecoveryAgent {
     private final StopRunner stopper;
     private final StartGuard guard;
     private final HookDisks disks;
+    private final ChangedVms changedVms;
     private final Disks hostDisks;
     private final HostSurvey survey;
     private final VmMigrator migrator;
@@ -136,7 +141,8 @@ public final class RecoveryAgent {
         starter = new StartRunner(host);
         stopper = new StopRunner(host, spec.run());
         guard = new StartGuard(host, known, synced);
-        disks = new DiskQuestions(host, () -> known.join() || isEnabled.get(), synced);
+        changedVms = new ChangedVms(spec.self(), spec.peers().doors().keySet());
+        disks = new DiskQuestions(host, changedVms, () -> known.join() || isEnabled.get(), synced);
         hostDisks = host.resources().disks();
         survey = new HostSurvey(host);
         watch = new HostWatch(host, survey, events);
@@ -261,6 +267,7 @@ public final class RecoveryAgent {
                         RecoveryCalls.Run.class,
                         run -> replica.call(core -> core.inquiries().discard(run))),
                 immediate(VmLookup.DEFINED, true, VmLookup.Defined.class, this::defined),
+                immediate(ChangedVms.PATH, true, ChangedVms.Question.class, changedVms::answer),
                 immediate(
                         VmLookup.PATH,
                         true,
@@ -351,7 +358,12 @@ public final class RecoveryAgent {
             known.complete(true);
             migrator.adopt();
             estimates.ifPresent(threads::execute);
-            var unused = PeerFeed.followAll(spec.peers(), replica).thenRun(() -> synced.complete(true));
+            // A Vert.x of its own, so that a large catalog never delays a heartbeat.
+            Vertx vertx = Vertx.vertx(LoopOptions.small());
+            PeerClient client = spec.peers().client(vertx, Duration.ofMillis(PeerFeed.WAIT_MS));
+            changedVms.connect(client);
+            var unused =
+                    PeerFeed.followAll(vertx, client, spec.peers(), replica).thenRun(() -> synced.complete(true));
             // An old catalog would make an old definition look like its owner's edit.
             guard.awaitNews();
             threads.execute(crashes);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -48,6 +49,13 @@ public final class DiskGuard {
      * @param incoming it receives a live migration
      */
     public record Request(VmId vm, String name, List<Part> images, boolean incoming) {}
+
+    /**
+     * A running VM that libvirt has changed so lately that the catalog may lag behind.
+     *
+     * @param images as libvirt names them; files and devices have no ids
+     */
+    public record Changed(HostId host, VmId vm, String name, List<Part> images) {}
 
     private record Admitted(VmEntry start, long atNs) {}
 
@@ -86,6 +94,17 @@ public final class DiskGuard {
         return jobs.starting.contains(vm) && !catalog.entries().isStopped(vm);
     }
 
+    /** The peers on which a VM may just have got one of the images. A start does not wait for a silent host. */
+    public static List<HostId> peersToAsk(Request request, Set<HostId> peers, Scan.Cell cell) {
+        return peers.stream()
+                .filter(peer -> !request.images.stream().allMatch(Part::tiesToHost)
+                        && !cell.suspects().contains(peer))
+                .filter(peer -> cell.record()
+                        .flatMap(record -> record.host(peer).filter(record::isOver))
+                        .isEmpty())
+                .toList();
+    }
+
     /** The VMs of this host that had one of the images at the last scan. */
     public List<VmEntry> localRivals(Request request) {
         return catalog.entries()
@@ -102,12 +121,20 @@ public final class DiskGuard {
      * @param present the images that {@link #localRivals} have now, where that is known
      */
     public Optional<String> admit(Request request, Map<VmId, List<Part>> present, Scan.Cell cell, long nowNs) {
+        return admit(request, present, List.of(), cell, nowNs);
+    }
+
+    /** @param changed what this host and {@link #peersToAsk} have told since the start began */
+    public Optional<String> admit(
+            Request request, Map<VmId, List<Part>> present, List<Changed> changed, Scan.Cell cell, long nowNs) {
         VmEntry added = entry(request, request.incoming ? addedByMigration(request) : request.images);
         if (isRestarting(request.vm)) {
             // Recovery has compared it with the catalog, where its entry keeps others off its disks.
             return clashWithStart(added, cell);
         }
-        Optional<String> refusal = clashWithCatalog(added, present, cell).or(() -> clashWithStart(added, cell));
+        Optional<String> refusal = clashWithCatalog(added, present, cell)
+                .or(() -> clashWithStart(added, cell))
+                .or(() -> clashWithChange(added, changed));
         if (refusal.isEmpty() && !request.incoming && writesSharedImage(request)) {
             refusal = unknownRun(request.vm, cell);
         }
@@ -234,6 +261,29 @@ public final class DiskGuard {
                 .map(clash -> sentence(start, clash, other -> "is starting on " + other.home()));
     }
 
+    /** No hook sees a hot-plug, snapshot or block job. Until the catalog has the new image's ids, its name decides. */
+    private Optional<String> clashWithChange(VmEntry start, List<Changed> changed) {
+        Map<String, List<String>> ids = new HashMap<>();
+        Objects.requireNonNull(start.machine()).parts().forEach(image -> ids.put(image.need(), image.ids()));
+        return changed.stream()
+                .map(other -> entry(
+                        other.host,
+                        other.vm,
+                        other.name,
+                        other.images.stream()
+                                .filter(image -> partsOf(other.vm)
+                                        .noneMatch(known -> known.need().equals(image.need())
+                                                && known.use() == image.use()
+                                                && !known.tiesToHost()))
+                                .map(image -> image.tiesToHost()
+                                        ? new Part(image.need(), image.use(), ids.getOrDefault(image.need(), List.of()))
+                                        : image)
+                                .toList()))
+                .flatMap(other -> DiskUsers.clashesBetween(start, other))
+                .findFirst()
+                .map(clash -> sentence(start, clash, other -> "runs on " + other.home()));
+    }
+
     private Stream<VmEntry> starts(Scan.Cell cell) {
         return Stream.concat(
                 admitted.values().stream().map(Admitted::start),
@@ -314,9 +364,13 @@ public final class DiskGuard {
     }
 
     private VmEntry entry(Request request, List<Part> images) {
-        VmProfile profile = VmProfile.plain(request.name, 0);
-        return VmEntry.first(request.vm, new VmEntry.Location(self, bootId, 0), profile)
-                .described(profile, new Machine(self, "", images, false, false, null, false, List.of()));
+        return entry(self, request.vm, request.name, images);
+    }
+
+    private VmEntry entry(HostId host, VmId vm, String name, List<Part> images) {
+        VmProfile profile = VmProfile.plain(name, 0);
+        return VmEntry.first(vm, new VmEntry.Location(host, bootId, 0), profile)
+                .described(profile, new Machine(host, "", images, false, false, null, false, List.of()));
     }
 
     private void announce() {

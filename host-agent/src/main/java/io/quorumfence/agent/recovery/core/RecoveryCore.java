@@ -165,14 +165,12 @@ public final class RecoveryCore {
         return names;
     }
 
-    /** The VM's parts as this host last published them, perhaps under an earlier agent. */
+    /** The VM's parts as they were last published, without those that are local to another host. */
     public List<Part> publishedParts(VmId vm) {
-        return catalog.entries()
-                .vm(vm)
-                .map(VmEntry::machine)
-                .filter(machine -> machine.home().equals(self))
-                .map(Machine::parts)
-                .orElse(List.of());
+        return catalog.entries().vm(vm).map(VmEntry::machine).stream()
+                .flatMap(machine ->
+                        machine.parts().stream().filter(part -> machine.home().equals(self) || !part.tiesToHost()))
+                .toList();
     }
 
     /** The files that the catalog still attributes to a backup job of the VM, on whichever host that ran. */

@@ -5,18 +5,23 @@ import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.Identities;
+import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -24,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.w3c.dom.Element;
+import java.util.stream.Stream;
 
 /**
  * The images of a VM that libvirt is about to start. At that point its XML has the whole backing chains.
@@ -33,6 +38,7 @@ import org.w3c.dom.Element;
  */
 public record StartImages(String name, List<Part> images) {
     private static final long LIMIT_MS = 8_000;
+    private static final Path STATUS_FILES = Path.of("/run/libvirt/qemu");
 
     /** Blocks while the hook or a storage answers, within their limits. */
     public static StartImages read(HookDisks.Start start, Hypervisor hypervisor, HostResources resources)
@@ -59,13 +65,27 @@ public record StartImages(String name, List<Part> images) {
 
     /** The images of another VM of this host, without ids. Only its status file tells them while the hook waits. */
     public static Optional<List<Part>> ofRunning(VmEntry vm) {
+        return status(vm.profile().name() + ".xml")
+                .filter(domain -> domain.uuid().equals(vm.vm().toString()))
+                .map(DiskXml::parts);
+    }
+
+    /** The VMs of this host whose status files libvirt has written within the span. */
+    public static List<DiskGuard.Changed> changedWithin(Duration span, HostId self) {
+        long sinceMs = System.currentTimeMillis() - span.toMillis();
+        return Stream.ofNullable(STATUS_FILES.toFile().listFiles())
+                .flatMap(Stream::of)
+                .filter(file -> file.getName().endsWith(".xml") && file.lastModified() > sinceMs)
+                .flatMap(file -> status(file.getName()).stream())
+                .map(domain -> new DiskGuard.Changed(
+                        self, new VmId(UUID.fromString(domain.uuid())), domain.name(), images(domain)))
+                .toList();
+    }
+
+    private static Optional<DomainDefinition> status(String file) {
         try {
-            Element status = Xml.parse(
-                    Files.readString(Path.of("/run/libvirt/qemu", vm.profile().name() + ".xml")));
-            return Xml.first(status, "domain")
-                    .map(DomainDefinition::of)
-                    .filter(domain -> domain.uuid().equals(vm.vm().toString()))
-                    .map(DiskXml::parts);
+            return Xml.first(Xml.parse(Files.readString(STATUS_FILES.resolve(file))), "domain")
+                    .map(DomainDefinition::of);
         } catch (IOException | InvalidPathException e) {
             return Optional.empty();
         }

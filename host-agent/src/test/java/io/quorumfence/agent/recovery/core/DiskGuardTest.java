@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -10,7 +11,9 @@ import io.quorumfence.model.recovery.VmProfile;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +71,67 @@ class DiskGuardTest {
                 .isTrue();
         assertThat(guard.givesUp("That VM is not yet known to have stopped on h1; try again", 16 * second, 16 * second))
                 .isFalse();
+    }
+
+    private Optional<String> startBesideAChange(Part.Use theirs, Part ours) {
+        var changed = new DiskGuard.Changed(CoreHost.H1, CoreHost.VM, "db", List.of(Part.of(ours.need(), theirs)));
+        return host.core
+                .disks()
+                .admit(
+                        new DiskGuard.Request(OTHER, "new", List.of(ours), false),
+                        Map.of(),
+                        List.of(changed),
+                        host.cell(),
+                        1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/copy, DISK, DISK, true",
+        "/base, DISK, BACKING, true",
+        "/other, BACKING, BACKING, false",
+        "/both, SHARED_DISK, SHARED_DISK, false"
+    })
+    void aChangeCountsBeforeTheCatalogHasIt(String path, Part.Use theirs, Part.Use ours, boolean isRefused) {
+        runsOnTheOtherHost(shared("/base", Part.Use.BACKING));
+
+        assertThat(startBesideAChange(theirs, shared(path, ours)).isPresent()).isEqualTo(isRefused);
+    }
+
+    @Test
+    void aChangeCountsUntilTheCatalogHasItsIds() {
+        runsOnTheOtherHost(Part.of("path /a", Part.Use.DISK));
+
+        assertThat(startBesideAChange(Part.Use.DISK, shared("/a", Part.Use.DISK)))
+                .isPresent();
+        assertThat(startBesideAChange(Part.Use.DISK, Part.of("path /a", Part.Use.DISK)))
+                .isEmpty();
+    }
+
+    @Test
+    void otherIdsOverruleTheNameInAChange() {
+        runsOnTheOtherHost(new Part("path /a", Part.Use.DISK, List.of(Part.EXPORT + "other:/a")));
+
+        assertThat(startBesideAChange(Part.Use.DISK, shared("/a", Part.Use.DISK)))
+                .isEmpty();
+    }
+
+    @Test
+    void aStartWaitsForNoSilentHostAndOnLocalDisksForNoPeer() {
+        Set<HostId> peers = Set.of(CoreHost.H1, CoreHost.H2);
+        Scan.Cell cell = new Scan.Cell(Optional.empty(), Set.of(CoreHost.H1), true);
+        Function<Part, List<HostId>> asked =
+                disk -> DiskGuard.peersToAsk(new DiskGuard.Request(OTHER, "new", List.of(disk), false), peers, cell);
+
+        assertThat(asked.apply(shared("/a", Part.Use.DISK))).containsExactly(CoreHost.H2);
+        assertThat(asked.apply(Part.of("path /a", Part.Use.DISK))).isEmpty();
+    }
+
+    @Test
+    void anOverlayFromAnotherHostCanBecomeALeftoverHere() {
+        runsOnTheOtherHost(shared("/overlay", Part.Use.DISK));
+
+        assertThat(host.core.publishedParts(CoreHost.VM)).containsExactly(shared("/overlay", Part.Use.DISK));
     }
 
     @Test
