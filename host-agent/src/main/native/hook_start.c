@@ -32,9 +32,11 @@ static uint64_t read_answer(const struct hook_conf *conf, char *answer, bool inc
     uint64_t spent = 0;
     uint64_t reservation = 0;
     if (strncmp(answer, "allow ", 6) == 0 && read_allow(answer + 6, incoming, &spent, &reservation)) {
+        errno = 0;
         outcome->allowed = !barrier_stands(conf, spent); /* the last thing before the exec (rule 10) */
         if (!outcome->allowed)
-            refuse(outcome, "fenced: another host is fencing this one over SSH");
+            refuse(outcome, errno == EACCES ? "fenced: the hook cannot read the barrier of SSH fencing: " DENIED
+                                            : "fenced: another host is fencing this one over SSH");
     } else if (strncmp(answer, "refuse ", 7) == 0) {
         refuse(outcome, answer + 7);
     } else {

@@ -169,13 +169,14 @@ class HookProgramTest {
         if (Files.getAttribute(dir, "unix:uid").equals(0)) {
             launcher = List.of("setpriv", "--bounding-set=-all", "--inh-caps=-all");
         }
-        for (String file : List.of(HookServer.SOCKET, "hook")) {
+        Files.writeString(dir.resolve("barrier"), "token=1\n");
+        for (String file : List.of("barrier", HookServer.SOCKET, "hook")) {
             Files.setPosixFilePermissions(dir.resolve(file), Set.of());
 
             Ended ended = start();
 
             assertThat(ended.code()).isEqualTo(1);
-            assertThat(ended.err()).contains(file.equals("hook") ? "cannot be used" : "socket", "SELinux", "qf doctor");
+            assertThat(ended.err()).contains(file.equals(HookServer.SOCKET) ? "socket" : file, "SELinux", "qf doctor");
         }
     }
 
