@@ -64,6 +64,28 @@ class PlatformsTest {
                 .isEqualTo(1);
     }
 
+    /** SELinux's programs are played here. docs/platforms.md says what ran with the real ones. */
+    @Test
+    void theSelinuxModuleStaysThroughAReinstallAndGoesWithThePackage() {
+        String calls = host.check("""
+                mkdir -p /etc/selinux/targeted/policy /run/quorumfence
+                echo SELINUXTYPE=targeted >/etc/selinux/config
+                cd /usr/sbin
+                rm -f semodule selinuxenabled restorecon
+                printf '%s\\n' '#!/bin/sh' 'echo "${0##*/} $*" >>/run/calls; echo "200 quorumfence cil"' |
+                    tee semodule selinuxenabled >restorecon
+                chmod +x semodule selinuxenabled restorecon
+                HOME=/root rpm --reinstall --nodeps /run/packages/quorumfence-agent-*.rpm
+                test -s /usr/share/selinux/packages/quorumfence.cil
+                cat /run/calls""");
+
+        assertThat(calls)
+                .containsSubsequence("semodule -X 200 -i /usr/share/selinux/", "restorecon -Ri /run/quorumfence")
+                .doesNotContain("-r quorumfence", "/etc/pki/qemu");
+        assertThat(host.check("HOME=/root rpm -e quorumfence-agent; cat /run/calls"))
+                .contains("semodule -X 200 -r quorumfence");
+    }
+
     @Test
     void javaIsFoundWhereAnOlderOneIsTheChosenAlternative() {
         assertThat(host.check("""
