@@ -161,7 +161,8 @@ final class SelinuxCheck {
                         denial.field("comm").equals("quorumfence") ? "the hook" : denial.field("comm"),
                         denial.source(),
                         denial.permissions(),
-                        (denial.field("tclass") + " " + denial.object()).strip(),
+                        (denial.field("tclass") + " " + denial.object()).strip()
+                                + (denial.field("dev").equals("proc") ? " in /proc" : ""),
                         denial.target());
     }
 
