@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery;
 import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.host.ChangedVm;
 import io.quorumfence.agent.recovery.host.StartImages;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -32,7 +33,7 @@ final class ChangedVms {
 
     record Question(VmId starting) {}
 
-    record Answer(List<DiskGuard.Changed> vms) {}
+    record Answer(List<ChangedVm> vms) {}
 
     private final HostId self;
     private final Set<HostId> peers;
@@ -54,13 +55,13 @@ final class ChangedVms {
     }
 
     /** Blocks for up to a second. For an older agent or one that does not answer, the catalog alone decides. */
-    List<DiskGuard.Changed> gather(DiskGuard.Request start, Scan.Cell cell) throws InterruptedException {
+    List<ChangedVm> gather(DiskGuard.Request start, Scan.Cell cell) throws InterruptedException {
         Question question = new Question(start.vm());
         List<Future<byte[]>> calls = Stream.ofNullable(client)
                 .flatMap(through -> DiskGuard.peersToAsk(start, peers, cell).stream()
                         .map(peer -> through.post(peer, PATH, question, CALL_LIMIT)))
                 .toList();
-        List<DiskGuard.Changed> all = new ArrayList<>(answer(question).vms);
+        List<ChangedVm> all = new ArrayList<>(answer(question).vms);
         for (Future<byte[]> call : calls) {
             try {
                 all.addAll(ReplicaFiles.read(

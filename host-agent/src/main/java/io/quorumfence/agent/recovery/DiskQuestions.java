@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.recovery.core.DiskGuard;
+import io.quorumfence.agent.recovery.host.ChangedVm;
 import io.quorumfence.agent.recovery.host.StartImages;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
@@ -49,7 +50,7 @@ final class DiskQuestions implements HookDisks {
         DiskGuard.Request request = ordered.isPresent() ? ordered.get() : read(vm, incoming, start);
         long begunNs = System.nanoTime();
         Map<VmId, List<Part>> present = new HashMap<>();
-        List<DiskGuard.Changed> changed = new ArrayList<>();
+        List<ChangedVm> changed = new ArrayList<>();
         for (int attempts = 0; ; attempts++) {
             if (ordered.isEmpty() && attempts % ATTEMPTS_PER_QUESTION == 0) {
                 changed.clear();

@@ -69,7 +69,11 @@ final class DefinitionMutants {
                         .shownBy("recovery-after-snapshot"),
                 agent("leftover-is-an-overlay", "VmStarter", "machine.leftovers().stream()", "Stream.empty()")
                         .shownBy("recovery-after-commit"),
-                agent("next-agent-forgets-the-chain", "RecoveryCore", "machine.home().equals(self))", "false)")
+                agent(
+                                "next-agent-forgets-the-chain",
+                                "RecoveryCore",
+                                "machine.home().equals(self) || !part.tiesToHost()",
+                                "false")
                         .shownBy("recovery-after-unseen-commit"),
                 model("local-disk-is-no-tie", "VmEntry", "? machine.tie()", "? Optional.empty()")
                         .shownBy("recovery-of-local-disk"),

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.host.ChangedVm;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
@@ -49,13 +50,6 @@ public final class DiskGuard {
      * @param incoming it receives a live migration
      */
     public record Request(VmId vm, String name, List<Part> images, boolean incoming) {}
-
-    /**
-     * A running VM that libvirt has changed so lately that the catalog may lag behind.
-     *
-     * @param images as libvirt names them; files and devices have no ids
-     */
-    public record Changed(HostId host, VmId vm, String name, List<Part> images) {}
 
     private record Admitted(VmEntry start, long atNs) {}
 
@@ -126,7 +120,7 @@ public final class DiskGuard {
 
     /** @param changed what this host and {@link #peersToAsk} have told since the start began */
     public Optional<String> admit(
-            Request request, Map<VmId, List<Part>> present, List<Changed> changed, Scan.Cell cell, long nowNs) {
+            Request request, Map<VmId, List<Part>> present, List<ChangedVm> changed, Scan.Cell cell, long nowNs) {
         VmEntry added = entry(request, request.incoming ? addedByMigration(request) : request.images);
         if (isRestarting(request.vm)) {
             // Recovery has compared it with the catalog, where its entry keeps others off its disks.
@@ -262,16 +256,16 @@ public final class DiskGuard {
     }
 
     /** No hook sees a hot-plug, snapshot or block job. Until the catalog has the new image's ids, its name decides. */
-    private Optional<String> clashWithChange(VmEntry start, List<Changed> changed) {
+    private Optional<String> clashWithChange(VmEntry start, List<ChangedVm> changed) {
         Map<String, List<String>> ids = new HashMap<>();
         Objects.requireNonNull(start.machine()).parts().forEach(image -> ids.put(image.need(), image.ids()));
         return changed.stream()
                 .map(other -> entry(
-                        other.host,
-                        other.vm,
-                        other.name,
-                        other.images.stream()
-                                .filter(image -> partsOf(other.vm)
+                        other.host(),
+                        other.vm(),
+                        other.name(),
+                        other.images().stream()
+                                .filter(image -> partsOf(other.vm())
                                         .noneMatch(known -> known.need().equals(image.need())
                                                 && known.use() == image.use()
                                                 && !known.tiesToHost()))

@@ -5,7 +5,6 @@ import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.Identities;
-import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -71,14 +70,14 @@ public record StartImages(String name, List<Part> images) {
     }
 
     /** The VMs of this host whose status files libvirt has written within the span. */
-    public static List<DiskGuard.Changed> changedWithin(Duration span, HostId self) {
+    public static List<ChangedVm> changedWithin(Duration span, HostId self) {
         long sinceMs = System.currentTimeMillis() - span.toMillis();
         return Stream.ofNullable(STATUS_FILES.toFile().listFiles())
                 .flatMap(Stream::of)
                 .filter(file -> file.getName().endsWith(".xml") && file.lastModified() > sinceMs)
                 .flatMap(file -> status(file.getName()).stream())
-                .map(domain -> new DiskGuard.Changed(
-                        self, new VmId(UUID.fromString(domain.uuid())), domain.name(), images(domain)))
+                .map(domain ->
+                        new ChangedVm(self, new VmId(UUID.fromString(domain.uuid())), domain.name(), images(domain)))
                 .toList();
     }
 

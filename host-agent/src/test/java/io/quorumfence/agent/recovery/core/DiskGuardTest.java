@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.recovery.host.ChangedVm;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
@@ -74,7 +75,7 @@ class DiskGuardTest {
     }
 
     private Optional<String> startBesideAChange(Part.Use theirs, Part ours) {
-        var changed = new DiskGuard.Changed(CoreHost.H1, CoreHost.VM, "db", List.of(Part.of(ours.need(), theirs)));
+        var changed = new ChangedVm(CoreHost.H1, CoreHost.VM, "db", List.of(Part.of(ours.need(), theirs)));
         return host.core
                 .disks()
                 .admit(

@@ -1,0 +1,13 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
+import java.util.List;
+
+/**
+ * A running VM that libvirt has changed so lately that the catalog may lag behind.
+ *
+ * @param images as libvirt names them; files and devices have no ids
+ */
+public record ChangedVm(HostId host, VmId vm, String name, List<Part> images) {}
