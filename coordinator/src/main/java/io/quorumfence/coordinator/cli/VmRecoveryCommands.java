@@ -211,11 +211,9 @@ final class VmRecoveryCommands {
             String why = " was stopped or moved elsewhere meanwhile";
             if (!result.open().isEmpty()) {
                 Recovery.AwayVm stuck = result.open().get(0);
-                // The planner's advice holds only while the request stands.
 
                 name = stuck.name();
-                why = " stays on " + keep(qf, stuck).host() + ": "
-                        + stuck.detail().replace("qf host return " + stuck.home(), "repeating this command");
+                why = " stays on " + keep(qf, stuck).host() + ": " + stuck.detail();
             }
             return new CliFault(Exit.REFUSED, Text.printable("NOT MIGRATED: VM " + name + why));
         }

@@ -164,8 +164,9 @@ final class Returns {
                 .or(() -> Aborts.latest(entry)
                         .map(abort -> Aborts.worded(abort)
                                 + (isOwnersChoice(pass, entry)
-                                        ? "; qf vm retry " + entry.profile().name() + " allows another attempt"
-                                        : "; qf host return " + home.host() + " tries again")))
+                                        ? "; qf vm migrate " + entry.profile().name()
+                                        : "; qf host return")
+                                + " " + home.host() + " tries again"))
                 .or(() -> pass.placer
                         .objection(entry, VmFailure.Kind.MIGRATION, home.host(), !isOwnersChoice(pass, entry))
                         .map(why -> worded(entry, home.host(), why)));
