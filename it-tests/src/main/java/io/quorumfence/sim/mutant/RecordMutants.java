@@ -242,7 +242,7 @@ final class RecordMutants {
         return Mutant.of("another-membership-counts", "14")
                 .core("Acknowledging.java", "return fit && sameCell ?", "return fit ?")
                 .coveredBecause("who answers says his membership too, and the one who asked compares it")
-                .core("Rounds.java", "if (round != null && mine && sameCell &&", "if (round != null && mine &&")
+                .core("Rounds.java", "if (mine && sameCell &&", "if (mine &&")
                 .shownBy("H13V");
     }
 

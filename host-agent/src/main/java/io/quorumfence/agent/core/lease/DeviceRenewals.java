@@ -44,9 +44,9 @@ final class DeviceRenewals {
 
     /** When the newest round that the peer acknowledged was sent. */
     private static long acknowledgedNs(LeaseState s, HostId peer) {
-        return s.renewals.rounds.values().stream()
-                .filter(round -> round.acked.contains(peer))
-                .mapToLong(round -> round.sentNs)
+        return s.renewals.rounds.stream()
+                .filter(round -> round.acked().contains(peer))
+                .mapToLong(round -> round.sentNs())
                 .max()
                 .orElse(Timing.NEVER);
     }

@@ -2,32 +2,24 @@ package io.quorumfence.agent.core.lease;
 
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.HostId;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** When the lease was last renewed on each plane; the later renewal counts. */
 final class Renewals {
-    /** One round of acknowledgement requests. */
-    static final class Round {
-        final long sentNs;
-        final long termsVersion;
-        final Set<HostId> acked = new HashSet<>();
-
-        Round(long sentNs, long termsVersion) {
-            this.sentNs = sentNs;
-            this.termsVersion = termsVersion;
-        }
-
-        Round copy() {
-            Round twin = new Round(sentNs, termsVersion);
-            twin.acked.addAll(acked);
-            return twin;
+    /** One round of acknowledgement requests. It is immutable, because every step copies all rounds. */
+    record Round(long sequence, long sentNs, long termsVersion, Set<HostId> acked) {
+        Round ackedBy(HostId peer) {
+            Set<HostId> more = new HashSet<>(acked);
+            more.add(peer);
+            return new Round(sequence, sentNs, termsVersion, more);
         }
     }
 
-    static final int ROUNDS_KEPT = 32;
+    private static final int ROUNDS_KEPT = 32;
 
     long storageNs = Timing.NEVER;
     long networkNs = Timing.NEVER;
@@ -45,7 +37,8 @@ final class Renewals {
     long toldEndNs = Timing.NEVER;
 
     long toldExpiryNs = Timing.NEVER;
-    final Map<Long, Round> rounds = new LinkedHashMap<>();
+    /** The oldest first. */
+    final List<Round> rounds = new ArrayList<>();
 
     Renewals copy() {
         Renewals twin = new Renewals();
@@ -58,8 +51,26 @@ final class Renewals {
         twin.nextRoundNs = nextRoundNs;
         twin.toldEndNs = toldEndNs;
         twin.toldExpiryNs = toldExpiryNs;
-        rounds.forEach((sequence, round) -> twin.rounds.put(sequence, round.copy()));
+        twin.rounds.addAll(rounds);
         return twin;
+    }
+
+    void sent(Round round) {
+        rounds.add(round);
+        if (rounds.size() > ROUNDS_KEPT) {
+            rounds.remove(0);
+        }
+    }
+
+    /** Notes the answer, and returns its round if that is still kept. */
+    Optional<Round> acked(long sequence, HostId peer) {
+        for (int i = rounds.size() - 1; i >= 0; i--) {
+            if (rounds.get(i).sequence == sequence) {
+                rounds.set(i, rounds.get(i).ackedBy(peer));
+                return Optional.of(rounds.get(i));
+            }
+        }
+        return Optional.empty();
     }
 
     void renewedByStorage(long startNs) {
@@ -75,7 +86,7 @@ final class Renewals {
     /** When the newest round that is kept went out, {@link Timing#NEVER} if there is none. */
     long lastRoundNs() {
         long last = Timing.NEVER;
-        for (Round round : rounds.values()) {
+        for (Round round : rounds) {
             last = Math.max(last, round.sentNs);
         }
         return last;

@@ -12,7 +12,7 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
-import java.util.Iterator;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** The lease's renewals by network, and the keeper's expiry that follows the lease. */
@@ -37,9 +37,9 @@ final class Rounds {
     }
 
     private static void send(LeaseState s, long nowNs, Out out) {
-        Renewals.Round round = new Renewals.Round(nowNs, s.arming.termsVersion);
-        s.renewals.rounds.put(ask(s, s.local.phase(), nowNs, out), round);
-        forgetOldRounds(s);
+        long termsVersion = s.arming.termsVersion;
+        Renewals.Round round = new Renewals.Round(ask(s, s.local.phase(), nowNs, out), nowNs, termsVersion, Set.of());
+        s.renewals.sent(round);
         renewByNetwork(s, round);
     }
 
@@ -66,36 +66,27 @@ final class Rounds {
         return sequence;
     }
 
-    private static void forgetOldRounds(LeaseState s) {
-        Iterator<Long> oldest = s.renewals.rounds.keySet().iterator();
-        while (s.renewals.rounds.size() > Renewals.ROUNDS_KEPT && oldest.hasNext()) {
-            oldest.next();
-            oldest.remove();
-        }
-    }
-
     static void acked(LeaseState s, Ack ack) {
-        Renewals.Round round = s.renewals.rounds.get(ack.sequence());
+
         boolean mine =
                 s.local.isJoined() && ack.counter() == s.local.requireLife().counter();
         boolean sameCell = s.record()
                 .filter(record -> record.membership() == ack.membership())
                 .isPresent();
-        if (round != null && mine && sameCell && ack.kind() == Ack.Kind.ACKNOWLEDGED) {
-            round.acked.add(ack.from());
-            renewByNetwork(s, round);
+        if (mine && sameCell && ack.kind() == Ack.Kind.ACKNOWLEDGED) {
+            s.renewals.acked(ack.sequence(), ack.from()).ifPresent(round -> renewByNetwork(s, round));
         }
     }
 
     /** The round counts at its SEND time when a majority of the counted hosts acknowledged, this one included. */
     private static void renewByNetwork(LeaseState s, Renewals.Round round) {
-        boolean news = round.sentNs > s.renewals.networkNs || round.termsVersion > s.renewals.networkTermsVersion;
+        boolean news = round.sentNs() > s.renewals.networkNs || round.termsVersion() > s.renewals.networkTermsVersion;
         if (!news || !s.local.isJoined() || s.record().isEmpty() || !s.replica.mayCountPeers()) {
             return;
         }
-        if (isMajority(s.self(), s.record().get(), round.acked::contains)) {
-            s.renewals.renewedByNetwork(round.sentNs);
-            s.renewals.networkTermsVersion = Math.max(s.renewals.networkTermsVersion, round.termsVersion);
+        if (isMajority(s.self(), s.record().get(), round.acked()::contains)) {
+            s.renewals.renewedByNetwork(round.sentNs());
+            s.renewals.networkTermsVersion = Math.max(s.renewals.networkTermsVersion, round.termsVersion());
         }
     }
 

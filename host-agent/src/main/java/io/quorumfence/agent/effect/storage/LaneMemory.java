@@ -23,8 +23,6 @@ final class LaneMemory {
     private static final Pattern FORM = Pattern.compile(
             "qf-lane-memory 1 epoch (\\d{19}) beat (\\d{19}) (\\d{19}) ballot (\\d{19}) (\\d{19})( old)?\\n");
 
-    private static final String PRINT = "qf-lane-memory 1 epoch %019d beat %019d %019d ballot %019d %019d%s\n";
-
     private final Path file;
     private final long epoch;
     private Mark beat;
@@ -133,20 +131,21 @@ final class LaneMemory {
     }
 
     private void store() {
-        String text = String.format(
-                PRINT,
-                epoch,
-                beat.tried(),
-                beat.acknowledged(),
-                ballot.tried(),
-                ballot.acknowledged(),
-                old ? " old" : "");
+        String text = "qf-lane-memory 1 epoch " + padded(epoch) + " beat " + padded(beat.tried()) + " "
+                + padded(beat.acknowledged()) + " ballot " + padded(ballot.tried()) + " "
+                + padded(ballot.acknowledged()) + (old ? " old\n" : "\n");
         try {
             // One short write on tmpfs: a process that dies leaves the old text or the new one.
             Files.writeString(file, text, StandardCharsets.US_ASCII);
         } catch (IOException e) {
             forget();
         }
+    }
+
+    /** String.format would cost as much as the write, twice in every beat. */
+    private static String padded(long number) {
+        String digits = Long.toString(number);
+        return "0".repeat(Math.max(0, 19 - digits.length())) + digits;
     }
 
     /** No note is better than a stale one. */
