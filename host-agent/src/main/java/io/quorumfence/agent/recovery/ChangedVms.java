@@ -1,19 +1,25 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.agent.api.ApiCall;
+import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.PeerClient;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.ChangedVm;
-import io.quorumfence.agent.recovery.host.StartImages;
-import io.quorumfence.model.HostId;
-import io.quorumfence.model.VmId;
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.StatusFiles;
+import io.quorumfence.model.recovery.Part;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,46 +28,69 @@ import org.slf4j.LoggerFactory;
 /** Tells the hook which images the VMs of all hosts have just got. It does not call libvirt, which a hook may block. */
 final class ChangedVms {
 
-    static final String PATH = "/v1/recovery/changed-vms";
+    private static final String PATH = "/v1/recovery/changed-vms";
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangedVms.class);
 
-    /** Far longer than a change takes to reach every catalog. */
-    private static final Duration RECENT = Duration.ofSeconds(15);
-
     private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
 
-    record Question(VmId starting) {}
+    record Question(List<Part> images) {
+        boolean concerns(Part other) {
+            return images.stream()
+                    .filter(image -> image.use().writesDisk() || other.use().writesDisk())
+                    .anyMatch(image ->
+                            image.need().equals(other.need()) || !Collections.disjoint(image.ids(), other.ids()));
+        }
+    }
 
     record Answer(List<ChangedVm> vms) {}
 
-    private final HostId self;
-    private final Set<HostId> peers;
+    private final StatusFiles files;
+    private final HostResources resources;
+    private final PeerSettings peers;
     private volatile @Nullable PeerClient client;
 
-    ChangedVms(HostId self, Set<HostId> peers) {
-        this.self = self;
+    ChangedVms(Host host, PeerSettings peers) {
+        files = new StatusFiles(host.self());
+        resources = host.resources();
         this.peers = peers;
     }
 
-    void connect(PeerClient connections) {
-        client = connections;
+    /** With connections of its own, so that a burst of starts does not delay the catalog. */
+    void connect(Vertx vertx) {
+        client = peers.client(vertx, CALL_LIMIT);
     }
 
-    Answer answer(Question question) {
-        return new Answer(StartImages.changedWithin(RECENT, self).stream()
-                .filter(other -> !other.vm().equals(question.starting))
-                .toList());
+    /** For the same reason, the answers have their own thread. */
+    ApiCall<Question> route() {
+        return new ApiCall<>(
+                PATH,
+                true,
+                Question.class,
+                Threads.queueing("changed-vms", 1),
+                question -> CompletableFuture.completedFuture(
+                        new Answer(find(image -> question.concerns(image) && !isKnownAsLocal(image)))));
+    }
+
+    private boolean isKnownAsLocal(Part image) {
+        Part.Sight sight = resources.sight(image);
+        return image.tiesToHost() && sight.flaw().isEmpty() && sight.ids().isEmpty();
+    }
+
+    private List<ChangedVm> find(Predicate<Part> images) {
+        return files.recentlyChanged().stream()
+                .flatMap(vm -> vm.withOnly(images).stream())
+                .toList();
     }
 
     /** Blocks for up to a second. For an older agent or one that does not answer, the catalog alone decides. */
     List<ChangedVm> gather(DiskGuard.Request start, Scan.Cell cell) throws InterruptedException {
-        Question question = new Question(start.vm());
+        Question question = new Question(start.images());
         List<Future<byte[]>> calls = Stream.ofNullable(client)
-                .flatMap(through -> DiskGuard.peersToAsk(start, peers, cell).stream()
+                .flatMap(through -> DiskGuard.peersToAsk(start, peers.doors().keySet(), cell).stream()
                         .map(peer -> through.post(peer, PATH, question, CALL_LIMIT)))
                 .toList();
-        List<ChangedVm> all = new ArrayList<>(answer(question).vms);
+        List<ChangedVm> all = new ArrayList<>(find(question::concerns));
         for (Future<byte[]> call : calls) {
             try {
                 all.addAll(ReplicaFiles.read(

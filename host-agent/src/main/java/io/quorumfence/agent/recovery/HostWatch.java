@@ -175,7 +175,7 @@ final class HostWatch implements Runnable {
                         chains.leftovers(
                                 vm,
                                 found,
-                                () -> replica.call(core -> core.publishedParts(vm)),
+                                () -> replica.call(core -> core.publishedParts(vm, found.parts())),
                                 () -> replica.call(core -> core.publishedBackupFiles(vm)))));
     }
 

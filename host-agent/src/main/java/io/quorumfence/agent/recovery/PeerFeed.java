@@ -43,7 +43,8 @@ final class PeerFeed {
     }
 
     /** Completes when each peer's catalog has been fetched once, or that has failed. */
-    static CompletableFuture<Void> followAll(Vertx vertx, PeerClient client, PeerSettings peers, Replica replica) {
+    static CompletableFuture<Void> followAll(Vertx vertx, PeerSettings peers, Replica replica) {
+        PeerClient client = peers.client(vertx, Duration.ofMillis(WAIT_MS));
 
         List<PeerFeed> feeds = peers.doors().keySet().stream()
                 .map(peer -> new PeerFeed(vertx, client, peer, replica))

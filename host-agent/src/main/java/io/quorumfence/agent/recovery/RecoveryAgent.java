@@ -5,7 +5,6 @@ import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.alert.AlertLedger;
 import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.effect.peer.PeerSettings;
-import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.recovery.core.Bundle;
@@ -38,7 +37,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -141,7 +139,7 @@ public final class RecoveryAgent {
         starter = new StartRunner(host);
         stopper = new StopRunner(host, spec.run());
         guard = new StartGuard(host, known, synced);
-        changedVms = new ChangedVms(spec.self(), spec.peers().doors().keySet());
+        changedVms = new ChangedVms(host, spec.peers());
         disks = new DiskQuestions(host, changedVms, () -> known.join() || isEnabled.get(), synced);
         hostDisks = host.resources().disks();
         survey = new HostSurvey(host);
@@ -267,7 +265,7 @@ public final class RecoveryAgent {
                         RecoveryCalls.Run.class,
                         run -> replica.call(core -> core.inquiries().discard(run))),
                 immediate(VmLookup.DEFINED, true, VmLookup.Defined.class, this::defined),
-                immediate(ChangedVms.PATH, true, ChangedVms.Question.class, changedVms::answer),
+                changedVms.route(),
                 immediate(
                         VmLookup.PATH,
                         true,
@@ -360,10 +358,8 @@ public final class RecoveryAgent {
             estimates.ifPresent(threads::execute);
             // A Vert.x of its own, so that a large catalog never delays a heartbeat.
             Vertx vertx = Vertx.vertx(LoopOptions.small());
-            PeerClient client = spec.peers().client(vertx, Duration.ofMillis(PeerFeed.WAIT_MS));
-            changedVms.connect(client);
-            var unused =
-                    PeerFeed.followAll(vertx, client, spec.peers(), replica).thenRun(() -> synced.complete(true));
+            changedVms.connect(vertx);
+            var unused = PeerFeed.followAll(vertx, spec.peers(), replica).thenRun(() -> synced.complete(true));
             // An old catalog would make an old definition look like its owner's edit.
             guard.awaitNews();
             threads.execute(crashes);

@@ -72,8 +72,8 @@ final class DefinitionMutants {
                 agent(
                                 "next-agent-forgets-the-chain",
                                 "RecoveryCore",
-                                "machine.home().equals(self) || !part.tiesToHost()",
-                                "false")
+                                ".map(Machine::parts)\n                .orElse(List.of());",
+                                ".map(machine -> List.<Part>of()).orElse(List.of());")
                         .shownBy("recovery-after-unseen-commit"),
                 model("local-disk-is-no-tie", "VmEntry", "? machine.tie()", "? Optional.empty()")
                         .shownBy("recovery-of-local-disk"),

@@ -100,7 +100,8 @@ final class SimScans {
 
     private List<Machine.Leftover> leftovers(VmSpec spec, RecoveryCore core) {
         List<String> chain = paths(images.parts(spec));
-        Set<String> all = seen.computeIfAbsent(spec.vm(), vm -> new LinkedHashSet<>(paths(core.publishedParts(vm))));
+        Set<String> all = seen.computeIfAbsent(
+                spec.vm(), vm -> new LinkedHashSet<>(paths(core.publishedParts(vm, images.parts(spec)))));
         all.addAll(chain);
         return all.stream()
                 .filter(image -> !chain.contains(image))

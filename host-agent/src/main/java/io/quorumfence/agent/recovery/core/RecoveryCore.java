@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** One agent process's part in recovery. It does no I/O. One thread at a time calls it and its components. */
@@ -165,12 +166,25 @@ public final class RecoveryCore {
         return names;
     }
 
-    /** The VM's parts as they were last published, without those that are local to another host. */
+    /** The VM's parts as this host last published them, perhaps under an earlier agent. */
     public List<Part> publishedParts(VmId vm) {
-        return catalog.entries().vm(vm).map(VmEntry::machine).stream()
-                .flatMap(machine ->
-                        machine.parts().stream().filter(part -> machine.home().equals(self) || !part.tiesToHost()))
+        return publishedParts(vm, List.of());
+    }
+
+    /** The same, or another host's if the VM now writes one of their backing files: it has left the overlays. */
+    public List<Part> publishedParts(VmId vm, List<Part> now) {
+        List<String> disks = now.stream()
+                .filter(part -> part.use().writesDisk())
+                .map(Part::need)
                 .toList();
+        Predicate<Part> isWrittenAgain = part -> part.use() == Part.Use.BACKING && disks.contains(part.need());
+        return catalog.entries()
+                .vm(vm)
+                .map(VmEntry::machine)
+                .filter(machine ->
+                        machine.home().equals(self) || machine.parts().stream().anyMatch(isWrittenAgain))
+                .map(Machine::parts)
+                .orElse(List.of());
     }
 
     /** The files that the catalog still attributes to a backup job of the VM, on whichever host that ran. */

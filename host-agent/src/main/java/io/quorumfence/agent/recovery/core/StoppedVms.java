@@ -156,7 +156,11 @@ final class StoppedVms {
                 .orElse(null);
         Machine machine = Descriptions.machine(self, Descriptions.whileInactive(found), extras, before);
         if (unchanged.isPresent() && !ExaminedVms.isIdentified(found)) {
-            machine = machine.madeOf(unchanged.get().machine().parts());
+            Machine published = unchanged.get().machine();
+            machine = Optional.ofNullable(published.hold())
+                    .map(machine::held)
+                    .orElse(machine)
+                    .madeOf(published.parts());
         }
         if (!isComplete && known.isEmpty() && hadFirmwareState(vm)) {
             machine = machine.held(new Machine.Hold(

@@ -6,21 +6,15 @@ import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.cause.Causes;
-import io.quorumfence.model.HostId;
-import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -28,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The images of a VM that libvirt is about to start. At that point its XML has the whole backing chains.
@@ -37,7 +30,6 @@ import java.util.stream.Stream;
  */
 public record StartImages(String name, List<Part> images) {
     private static final long LIMIT_MS = 8_000;
-    private static final Path STATUS_FILES = Path.of("/run/libvirt/qemu");
 
     /** Blocks while the hook or a storage answers, within their limits. */
     public static StartImages read(HookDisks.Start start, Hypervisor hypervisor, HostResources resources)
@@ -64,34 +56,13 @@ public record StartImages(String name, List<Part> images) {
 
     /** The images of another VM of this host, without ids. Only its status file tells them while the hook waits. */
     public static Optional<List<Part>> ofRunning(VmEntry vm) {
-        return status(vm.profile().name() + ".xml")
+        return StatusFiles.read(StatusFiles.DIRECTORY, vm.profile().name() + ".xml")
                 .filter(domain -> domain.uuid().equals(vm.vm().toString()))
                 .map(DiskXml::parts);
     }
 
-    /** The VMs of this host whose status files libvirt has written within the span. */
-    public static List<ChangedVm> changedWithin(Duration span, HostId self) {
-        long sinceMs = System.currentTimeMillis() - span.toMillis();
-        return Stream.ofNullable(STATUS_FILES.toFile().listFiles())
-                .flatMap(Stream::of)
-                .filter(file -> file.getName().endsWith(".xml") && file.lastModified() > sinceMs)
-                .flatMap(file -> status(file.getName()).stream())
-                .map(domain ->
-                        new ChangedVm(self, new VmId(UUID.fromString(domain.uuid())), domain.name(), images(domain)))
-                .toList();
-    }
-
-    private static Optional<DomainDefinition> status(String file) {
-        try {
-            return Xml.first(Xml.parse(Files.readString(STATUS_FILES.resolve(file))), "domain")
-                    .map(DomainDefinition::of);
-        } catch (IOException | InvalidPathException e) {
-            return Optional.empty();
-        }
-    }
-
     /** libvirt puts an overlay on a transient disk before the guest runs, so the VM only reads that image. */
-    private static List<Part> images(DomainDefinition domain) {
+    static List<Part> images(DomainDefinition domain) {
         Set<String> covered = domain.disks().stream()
                 .filter(DomainDisk::isTransient)
                 .flatMap(disk -> DiskXml.written(disk).stream())

@@ -28,10 +28,11 @@ class DiskGuardTest {
         return new Part(Part.PATH + path, use, List.of(Part.EXPORT + "nas:" + path));
     }
 
-    private VmEntry runsOnTheOtherHost(Part image) {
+    private VmEntry runsOnTheOtherHost(Part... images) {
         VmProfile profile = VmProfile.plain("db", 1);
         VmEntry entry = VmEntry.first(CoreHost.VM, new VmEntry.Location(CoreHost.H1, CoreHost.BOOT, 1), profile)
-                .described(profile, new Machine(CoreHost.H1, "", List.of(image), false, false, null, false, List.of()));
+                .described(
+                        profile, new Machine(CoreHost.H1, "", List.of(images), false, false, null, false, List.of()));
         host.core.catalog().merge(Bundle.of(List.of(new Bundle.Vm(entry, host.definition))));
         return entry;
     }
@@ -130,9 +131,13 @@ class DiskGuardTest {
 
     @Test
     void anOverlayFromAnotherHostCanBecomeALeftoverHere() {
-        runsOnTheOtherHost(shared("/overlay", Part.Use.DISK));
+        Part overlay = shared("/overlay", Part.Use.DISK);
+        runsOnTheOtherHost(overlay, shared("/base", Part.Use.BACKING));
 
-        assertThat(host.core.publishedParts(CoreHost.VM)).containsExactly(shared("/overlay", Part.Use.DISK));
+        assertThat(host.core.publishedParts(CoreHost.VM, List.of(shared("/base", Part.Use.DISK))))
+                .contains(overlay);
+        assertThat(host.core.publishedParts(CoreHost.VM, List.of(shared("/copy", Part.Use.DISK))))
+                .isEmpty();
     }
 
     @Test
