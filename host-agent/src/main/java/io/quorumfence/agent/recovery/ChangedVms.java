@@ -15,11 +15,12 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,12 +35,23 @@ final class ChangedVms {
 
     private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
 
-    record Question(List<Part> images) {
+    /** Asks who else uses the images that a start writes, and who writes those that it reads. Lists needs and ids. */
+    record Question(List<String> written, List<String> read) {
+        static Question about(List<Part> images) {
+            Map<Boolean, List<String>> names = images.stream()
+                    .collect(Collectors.partitioningBy(
+                            image -> image.use().writesDisk(),
+                            Collectors.flatMapping(Question::names, Collectors.toList())));
+            return new Question(names.getOrDefault(true, List.of()), names.getOrDefault(false, List.of()));
+        }
+
         boolean concerns(Part other) {
-            return images.stream()
-                    .filter(image -> image.use().writesDisk() || other.use().writesDisk())
-                    .anyMatch(image ->
-                            image.need().equals(other.need()) || !Collections.disjoint(image.ids(), other.ids()));
+            return names(other)
+                    .anyMatch(name -> written.contains(name) || (other.use().writesDisk() && read.contains(name)));
+        }
+
+        private static Stream<String> names(Part image) {
+            return Stream.concat(Stream.of(image.need()), image.ids().stream());
         }
     }
 
@@ -85,7 +97,7 @@ final class ChangedVms {
 
     /** Blocks for up to a second. For an older agent or one that does not answer, the catalog alone decides. */
     List<ChangedVm> gather(DiskGuard.Request start, Scan.Cell cell) throws InterruptedException {
-        Question question = new Question(start.images());
+        Question question = Question.about(start.images());
         List<Future<byte[]>> calls = Stream.ofNullable(client)
                 .flatMap(through -> DiskGuard.peersToAsk(start, peers.doors().keySet(), cell).stream()
                         .map(peer -> through.post(peer, PATH, question, CALL_LIMIT)))
