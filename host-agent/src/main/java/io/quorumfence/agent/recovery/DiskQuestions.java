@@ -2,9 +2,9 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.recovery.core.DiskGuard;
-import io.quorumfence.agent.recovery.host.ChangedVm;
 import io.quorumfence.agent.recovery.host.StartImages;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.ChangedVm;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.quorumfence.agent.recovery.core;
 
-import io.quorumfence.agent.recovery.host.ChangedVm;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.RefusalStreak;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.ChangedVm;
 import io.quorumfence.model.recovery.DiskUsers;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.ChangedVm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -2,9 +2,9 @@ package io.quorumfence.agent.recovery.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.recovery.host.ChangedVm;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.ChangedVm;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.ChangedVm;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,7 @@
-package io.quorumfence.agent.recovery.host;
+package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.Part;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
