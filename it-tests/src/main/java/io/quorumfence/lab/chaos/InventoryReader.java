@@ -1,6 +1,7 @@
 package io.quorumfence.lab.chaos;
 
 import io.quorumfence.lab.ground.Box;
+import io.quorumfence.lab.ground.Command;
 import io.quorumfence.lab.ground.Lab;
 import java.io.File;
 import java.io.IOException;
@@ -18,10 +19,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads the hosts' files and process tables from outside. It asks neither libvirt nor Quorumfence. */
+/** Reads the hosts' files and process tables from outside. It never asks Quorumfence. */
 final class InventoryReader {
     private final Lab lab;
     private final RoundNames names;
+
+    /** The host and UUID of each VM that has run without a definition, until libvirt has one there. */
+    private final Set<List<String>> transients = new HashSet<>();
 
     InventoryReader(Lab lab, RoundNames names) {
         this.lab = lab;
@@ -41,11 +45,28 @@ final class InventoryReader {
                         .forEach(folder -> snapshots.addAll(domains(box.name(), folder)));
             });
         }
+        stored.removeIf(this::isStrayFile);
+        qemus.forEach(qemu -> transients.add(place(qemu.domain())));
+        stored.forEach(vm -> transients.remove(place(vm)));
         return new Inventory(
                 qemus,
                 stored,
                 snapshots,
                 domains("", lab.dir().resolve("storage/vm").resolve(names.prefix())));
+    }
+
+    /** When a block job or backup ends, libvirt writes the file of a VM that was undefined while it ran. */
+    private boolean isStrayFile(Domain file) {
+        if (!transients.contains(place(file))) {
+            return false;
+        }
+        Command.Output defined =
+                lab.virsh(file.host(), file.name(), List.of("list", "--all", "--persistent", "--uuid"));
+        return defined.code() == 0 && !defined.out().contains(file.uuid());
+    }
+
+    private static List<String> place(Domain vm) {
+        return List.of(vm.host(), vm.uuid());
     }
 
     /** The process that a start of this definition would create. */
