@@ -35,11 +35,9 @@ class PatchDayTest {
         cell = SystemdCell.madeBy("patch-day", "guide", bare -> Guide.follow(guide, bare));
         cell.host(3).run("rm /root/.ssh/id_ed25519"); // Its VMs must migrate without root's ssh.
         for (int n = 1; n <= 3; n++) {
-            cell.host(n)
-                    .run("dd if=/shared/guest.bin of=/srv/vms/vm%1$d.raw conv=notrunc,fsync; virsh reset vm%1$d"
-                            .formatted(n));
+            cell.host(n).bootCounter("vm" + n);
         }
-        assertGuestsAreAtHomeInTheirFirstBoot();
+        cell.assertGuestsAreAtHomeInTheirFirstBoot();
     }
 
     @AfterAll
@@ -91,7 +89,7 @@ class PatchDayTest {
             first.run("virsh -c qemu+tls://" + address + "/system hostname");
         }
         assertThat(first.run("qf cell apply " + SystemdCell.CELL_FILE)).contains("Nothing to do");
-        assertGuestsAreAtHomeInTheirFirstBoot();
+        cell.assertGuestsAreAtHomeInTheirFirstBoot();
     }
 
     @Test
@@ -105,7 +103,7 @@ class PatchDayTest {
         assertThat(first.run("! qf cell reboot kvm3")).contains("HALTED at kvm3", "Next: run qf cell apply");
         assertThat(first.run("qf cell reboot --cancel")).contains("kvm3 is no longer drained");
         assertThat(first.run("qf cell apply " + SystemdCell.CELL_FILE)).contains("keys for live migration on kvm3");
-        assertGuestsAreAtHomeInTheirFirstBoot();
+        cell.assertGuestsAreAtHomeInTheirFirstBoot();
     }
 
     @Test
@@ -129,7 +127,7 @@ class PatchDayTest {
 
         assertThat(boots()).isEqualTo(boots.stream().map(count -> count + 1).toList());
         cell.onEach(host -> assertThat(host.run("cat /root/patched")).isEqualTo("it's patched\n"));
-        assertGuestsAreAtHomeInTheirFirstBoot();
+        cell.assertGuestsAreAtHomeInTheirFirstBoot();
     }
 
     @Test
@@ -145,7 +143,7 @@ class PatchDayTest {
         third.await("journalctl -u quorumfence-reboot | grep 'REBOOTED: kvm3'");
         third.await("! systemctl is-enabled quorumfence-reboot");
         third.run("virsh destroy pinned; virsh undefine pinned");
-        assertGuestsAreAtHomeInTheirFirstBoot();
+        cell.assertGuestsAreAtHomeInTheirFirstBoot();
         assertThat(cell.host(1).run("qf cell reboot --dry-run")).contains("is over");
     }
 
@@ -156,7 +154,7 @@ class PatchDayTest {
         cell.host(2).run("echo 'migrate_tls_force = 1' >>/etc/libvirt/qemu.conf; systemctl restart libvirtd");
         cell.awaitHealthy();
         cell.host(2).reboot();
-        assertGuestsAreAtHomeInTheirFirstBoot();
+        cell.assertGuestsAreAtHomeInTheirFirstBoot();
     }
 
     @Test
@@ -185,17 +183,5 @@ class PatchDayTest {
         return cell.hosts().stream()
                 .map(host -> Integer.valueOf(host.run(BOOTS).strip()))
                 .toList();
-    }
-
-    /** The second sector of each disk holds the guest's seconds, failed writes and boots. */
-    private static void assertGuestsAreAtHomeInTheirFirstBoot() {
-        cell.onEach(host -> {
-            String vm = host.name().substring(1);
-            String sector = "dd if=/srv/vms/" + vm + ".raw iflag=direct skip=1 count=1 status=none | od -An -tu4 -N12";
-            host.await("[ \"$(virsh list --name --state-running)\" = " + vm + " ]");
-            host.await("a=$(%1$s); sleep 2; [ \"$a\" != \"$(%1$s)\" ]".formatted(sector));
-            assertThat(host.run(sector)).matches("\\s*\\d+\\s+0\\s+1\\s*");
-        });
-        cell.awaitHealthy();
     }
 }

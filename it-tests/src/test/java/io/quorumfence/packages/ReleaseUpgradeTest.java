@@ -10,12 +10,21 @@ import org.junit.jupiter.api.Test;
 /** Upgrades a cell from the latest release's packages under real systemd, as docs/guide/install.md says. */
 @Nightly
 class ReleaseUpgradeTest {
+
+    private static final String EVENTS = "jq -c '.events[] | [.id, .text]'";
+
     @Test
     void anUpgradeTouchesNoVmAndLeavesEveryProgramInItsUnit() {
         try (SystemdCell cell = SystemdCell.bare("upgrade")) {
             Map<String, Long> vms = cell.qemuPids();
             cell.buildRelease();
+            cell.onEach(host -> host.bootCounter(host.name().substring(1)));
+            cell.host(3).define("spare");
             cell.setUp(SystemdCell.RELEASED, SystemdCell.cellFile(3, 3));
+            cell.host(1).run("qf vm policy vm3 --hosts kvm2,kvm3; qf token create anna --role read >/root/anna.token");
+            String history = cell.host(1).run("qf events | " + EVENTS);
+            assertThat(history).isNotBlank();
+
             for (SystemdHost host : cell.hosts()) {
                 host.run("apt-get install -y ./quorumfence-agent_*.deb");
                 host.run("qf-agent --check && systemctl restart quorumfence-agent");
@@ -33,6 +42,23 @@ class ReleaseUpgradeTest {
             assertThat(cell.host(1).run(apply)).doesNotContain("restart the agent");
             assertThat(cell.host(1).run(apply)).contains("Nothing to do");
             assertThat(cell.qemuPids()).hasSize(3).isEqualTo(vms);
+            cell.assertGuestsAreAtHomeInTheirFirstBoot();
+            assertThat(cell.host(1)
+                            .run("qf events --token-file /root/anna.token | " + EVENTS)
+                            .lines())
+                    .containsAll(history.lines().toList());
+            failOverByTheOldPolicy(cell);
         }
+    }
+
+    /** The release knew nothing of the stopped VM. */
+    private static void failOverByTheOldPolicy(SystemdCell cell) {
+        cell.host(3).powerOff();
+
+        cell.host(2).await("virsh domstate vm3 | grep running");
+        cell.host(2).assertCounts("vm3", 2);
+        assertThat(cell.qemuPids()).containsOnlyKeys("kvm1/vm1", "kvm2/vm2", "kvm2/vm3");
+        cell.host(1).run("qf vm start spare kvm1");
+        assertThat(cell.qemuPids()).containsKey("kvm1/spare");
     }
 }

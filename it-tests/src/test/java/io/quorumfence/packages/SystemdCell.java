@@ -35,7 +35,7 @@ final class SystemdCell implements AutoCloseable {
     static final String AGENT =
             "capacity: 8\nagent: {profile: patient, watchdog: {kind: fifo-lab, device: /dev/qf-watchdog}}\n";
 
-    private static final String RELEASE = "9a985148";
+    private static final String RELEASE = "fe2305f0";
     private static final Path HOME = Checkout.find().home();
     private static final Path BASE = Path.of("/var/tmp/qf-systemd");
     private static final Duration BUILD = Duration.ofMinutes(20);
@@ -171,6 +171,15 @@ final class SystemdCell implements AutoCloseable {
     /** Waits until {@code qf status} on kvm1 exits with 0. */
     void awaitHealthy() {
         host(1).await("qf status");
+    }
+
+    /** Waits until kvm1 runs only vm1, and so on, each with the guest of {@link SystemdHost#bootCounter}. */
+    void assertGuestsAreAtHomeInTheirFirstBoot() {
+        onEach(host -> {
+            host.await("[ \"$(virsh list --name --state-running)\" = " + vmOf(host) + " ]");
+            host.assertCounts(vmOf(host), 1);
+        });
+        awaitHealthy();
     }
 
     /** kvm1 to kvm4. */

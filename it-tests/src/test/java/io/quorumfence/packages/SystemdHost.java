@@ -117,6 +117,18 @@ record SystemdHost(Path lab, String name) {
                 END""".formatted(vm, uuidOf(vm)));
     }
 
+    /** Boots a guest in a running VM that counts its seconds, failed writes and boots in the disk's second sector. */
+    void bootCounter(String vm) {
+        run("dd if=/shared/guest.bin of=/srv/vms/%1$s.raw conv=notrunc,fsync; virsh reset %1$s".formatted(vm));
+    }
+
+    /** Waits until that guest writes. None of its writes may have failed. */
+    void assertCounts(String vm, int boots) {
+        String sector = "dd if=/srv/vms/" + vm + ".raw iflag=direct skip=1 count=1 status=none | od -An -tu4 -N12";
+        await("a=$(%1$s); sleep 2; [ \"$a\" != \"$(%1$s)\" ]".formatted(sector));
+        assertThat(run(sector)).matches("\\s*\\d+\\s+0\\s+" + boots + "\\s*");
+    }
+
     static UUID uuidOf(String vm) {
         return UUID.nameUUIDFromBytes(vm.getBytes(StandardCharsets.UTF_8));
     }
