@@ -26,7 +26,7 @@ enum DeniedFunction {
      *
      * @param fenceKeysInode tells the fence account's authorized_keys from others, since most records have no path
      */
-    static Optional<DeniedFunction> of(AuditLog.Denial denial, String fenceKeysInode) {
+    static Optional<DeniedFunction> of(SelinuxLog.Denial denial, String fenceKeysInode) {
         String program = denial.field("comm");
         String object = denial.object();
         boolean isLibvirt = denial.source().startsWith("virt");

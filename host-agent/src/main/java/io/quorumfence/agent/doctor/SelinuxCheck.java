@@ -1,7 +1,7 @@
 package io.quorumfence.agent.doctor;
 
-import io.quorumfence.agent.doctor.AuditLog.Denial;
 import io.quorumfence.agent.doctor.Finding.Level;
+import io.quorumfence.agent.doctor.SelinuxLog.Denial;
 import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.cause.Causes;
 import java.io.IOException;
@@ -57,7 +57,7 @@ final class SelinuxCheck {
             boolean enforces = in.read() == '1';
             Level level = enforces ? Level.WARN : Level.NOTE;
             module(level).or(() -> label(run, level)).ifPresent(problems::add);
-            problems.addAll(denials(AuditLog.parse(records()), level));
+            problems.addAll(denials(SelinuxLog.parse(records()), level));
             return Finding.orOk(
                     problems,
                     CHECK,
@@ -96,7 +96,7 @@ final class SelinuxCheck {
     private Optional<Finding> label(Path run, Level level) {
         Path socket = run.resolve("hook.sock");
         ProgramRun label = programs.apply(List.of("stat", "--format=%C", socket.toString()));
-        String type = AuditLog.typeOf(label.out().strip());
+        String type = SelinuxLog.typeOf(label.out().strip());
         if (label.code() != 0 || type.equals("quorumfence_hook_run_t")) {
             return Optional.empty(); // other checks report a missing socket
         }
@@ -109,7 +109,7 @@ final class SelinuxCheck {
     }
 
     /** One finding for each function, because one start of a VM can leave hundreds of records. */
-    private List<Finding> denials(AuditLog log, Level ifPermissive) throws IOException {
+    private List<Finding> denials(SelinuxLog log, Level ifPermissive) throws IOException {
         Path keys = root.resolve("etc/quorumfence/fence/.ssh/authorized_keys");
         String inode = Files.exists(keys) ? Files.getAttribute(keys, "unix:ino").toString() : "none";
         Map<DeniedFunction, List<Denial>> affected = new EnumMap<>(DeniedFunction.class);

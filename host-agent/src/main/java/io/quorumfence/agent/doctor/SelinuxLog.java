@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param policyChanged the last load of a policy or change of a boolean, or the epoch
  */
-record AuditLog(List<AuditLog.Denial> denials, Instant policyChanged) {
+record SelinuxLog(List<SelinuxLog.Denial> denials, Instant policyChanged) {
     /** Anchored, because other records quote users' text. */
     private static final Pattern RECORD = Pattern.compile("(?:(?:node=\\S+ |\\S+ \\S+ kernel: audit: )?"
             + "type=(\\w+) (?:msg=)?audit\\((\\d{1,11}\\.\\d{3}):\\d+\\):"
@@ -58,7 +58,7 @@ record AuditLog(List<AuditLog.Denial> denials, Instant policyChanged) {
     }
 
     /** Skips other records, and those that are cut off. */
-    static AuditLog parse(String text) {
+    static SelinuxLog parse(String text) {
         List<Denial> denials = new ArrayList<>();
         long changedMs = 0;
         for (String line : text.lines().toList()) {
@@ -75,7 +75,7 @@ record AuditLog(List<AuditLog.Denial> denials, Instant policyChanged) {
                 denials.add(new Denial(Instant.ofEpochMilli(atMs), denied.group(1), fields(line)));
             }
         }
-        return new AuditLog(List.copyOf(denials), Instant.ofEpochMilli(changedMs));
+        return new SelinuxLog(List.copyOf(denials), Instant.ofEpochMilli(changedMs));
     }
 
     /** Of a label such as {@code system_u:object_r:var_run_t:s0}. */
