@@ -92,6 +92,20 @@ class TwoWritersTest {
     }
 
     @Test
+    void twoPausedVmsOnOneDiskAreCriticalBeforeEitherResumes() {
+        run(bench.h1, "db", Part.Use.DISK);
+        run(bench.h2, "web", Part.Use.DISK);
+        bench.h1.vmState = "paused";
+        bench.h2.vmState = "paused";
+
+        assertThat(after(5).verdict()).isEqualTo(Health.CRITICAL);
+        assertThat(after(1).summary().get(0)).contains("paused VMs resume", "VM db on h1", "VM web on h2");
+
+        bench.h2.vmState = "exiting";
+        assertThat(after(1).alerts()).isEmpty();
+    }
+
+    @Test
     void closedStoragesAreCriticalToo() {
         AgentStatus.Alert closed = new AgentStatus.Alert("storages-changed", "closed", 0);
         bench.h1.alerts.add(closed);

@@ -37,7 +37,15 @@ final class TwoWriters {
     private static final Set<String> EXECUTING = Set.of("running", "blocked", "process");
 
     /** @param polledNs when its host was asked */
-    private record Copy(HostId host, boolean executes, long polledNs) {}
+    private record Copy(HostId host, String state, long polledNs) {
+        boolean executes() {
+            return EXECUTING.contains(state);
+        }
+
+        boolean isPaused() {
+            return state.equals("paused");
+        }
+    }
 
     /** Without names, on which two hosts may disagree. */
     private record Case(List<VmId> vms, List<HostId> hosts, String disk) {}
@@ -69,7 +77,10 @@ final class TwoWriters {
                 .limit(ALERTS_MAX)
                 .map(finding -> new Alert(
                         AlertCode.TWO_WRITERS.code(),
-                        "Data is being damaged now: " + finding.text + ".",
+                        (finding.copies.stream().anyMatch(Copy::executes)
+                                        ? "Data is being damaged now: "
+                                        : "Data will be damaged when these paused VMs resume: ")
+                                + finding.text + ".",
                         AlertCode.TWO_WRITERS.remedy(),
                         null,
                         finding.vms.stream().map(vm -> VmRefs.of(names, vm)).toList(),
@@ -90,7 +101,7 @@ final class TwoWriters {
                     && view.recent(host).filter(TwoWriters::hasTrueStates).isPresent()) {
                 for (OwnVms.OwnVm vm : answer.status().own().vms()) {
                     copies.computeIfAbsent(vm.vm(), id -> new ArrayList<>())
-                            .add(new Copy(host, EXECUTING.contains(vm.state()), answer.startedNs()));
+                            .add(new Copy(host, vm.state(), answer.startedNs()));
                 }
             }
         });
@@ -120,14 +131,15 @@ final class TwoWriters {
                         new Finding(List.of(vm), running, "", Phrases.list(writers) + " are running copies of one VM"));
     }
 
-    /** One of the two may be paused: it would resume on a disk that has changed under it. */
+    /** A paused VM counts too: it would resume on a disk that has changed under it. */
     private static Optional<Finding> sharesDisk(DiskUsers.Clash clash, Map<VmId, List<Copy>> copies) {
         List<Copy> both = Stream.of(clash.writer(), clash.other())
                 .flatMap(entry -> copies.getOrDefault(entry.vm(), List.of()).stream()
                         .filter(copy -> copy.host.equals(entry.at().host()))
                         .limit(1))
                 .toList();
-        if (both.size() < 2 || both.stream().noneMatch(Copy::executes)) {
+        if (both.size() < 2
+                || !(both.stream().anyMatch(Copy::executes) || both.stream().allMatch(Copy::isPaused))) {
             return Optional.empty();
         }
         String writer =
