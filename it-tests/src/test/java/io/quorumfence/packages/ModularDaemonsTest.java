@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -38,6 +39,10 @@ class ModularDaemonsTest {
         cell.assertGuestsAreAtHomeInTheirFirstBoot();
         assertThat(cell.qemuPids()).isEqualTo(before);
         cell.host(1).run("qf hook status; pgrep -x virtqemud; ! pgrep -x libvirtd");
+        for (String unit : List.of("quorumfence-agent", "quorumfence-coordinator")) {
+            assertThat(cell.host(1).run("readlink /proc/$(systemctl show -P MainPID " + unit + ")/exe"))
+                    .startsWith("/usr/lib/quorumfence/");
+        }
     }
 
     @AfterAll

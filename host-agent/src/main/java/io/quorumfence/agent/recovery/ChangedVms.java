@@ -8,6 +8,7 @@ import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.StatusFiles;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.ChangedVm;
 import io.quorumfence.model.recovery.Part;
 import io.vertx.core.Future;
@@ -17,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
@@ -98,18 +101,29 @@ final class ChangedVms {
     /** Blocks for up to a second. For an older agent or one that does not answer, the catalog alone decides. */
     List<ChangedVm> gather(DiskGuard.Request start, Scan.Cell cell) throws InterruptedException {
         Question question = Question.about(start.images());
-        List<Future<byte[]>> calls = Stream.ofNullable(client)
-                .flatMap(through -> DiskGuard.peersToAsk(start, peers.doors().keySet(), cell).stream()
-                        .map(peer -> through.post(peer, PATH, question, CALL_LIMIT)))
-                .toList();
+        Map<HostId, Future<byte[]>> calls = new TreeMap<>();
+        PeerClient connected = client;
+        if (connected != null) {
+            DiskGuard.peersToAsk(start, peers.doors().keySet(), cell)
+                    .forEach(peer -> calls.put(peer, connected.post(peer, PATH, question, CALL_LIMIT)));
+        }
         List<ChangedVm> all = new ArrayList<>(find(question::concerns));
-        for (Future<byte[]> call : calls) {
+        for (Map.Entry<HostId, Future<byte[]>> call : calls.entrySet()) {
             try {
                 all.addAll(ReplicaFiles.read(
-                                call.toCompletionStage().toCompletableFuture().get(), Answer.class)
+                                call.getValue()
+                                        .toCompletionStage()
+                                        .toCompletableFuture()
+                                        .get(),
+                                Answer.class)
                         .vms);
             } catch (ExecutionException | IOException e) {
-                LOG.debug("a peer does not tell which VMs have changed: {}", e.getMessage());
+                LOG.warn(
+                        "{} does not say which disks its VMs have just got, so the start of {} is checked"
+                                + " only against the catalog: {}",
+                        call.getKey(),
+                        start.name(),
+                        Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
         }
         return all;

@@ -43,8 +43,12 @@ final class RandomCommandsVerb {
                             .release()
                             .map(commit -> " --release " + commit)
                             .orElse("");
-            String title = "\n== history of seed " + seed + "\n";
-            CommandRound.play(cell, seed).ifPresent(history -> failures.add(title + history + "\nreplay: " + replay));
+            String title = "history of seed " + seed + "\n";
+            CommandRound.play(cell, seed).ifPresent(history -> {
+                // The history is shown at once, so that an interrupted run does not lose it.
+                cell.timeline().note("lab", "", title + history, "");
+                failures.add("\nreplay: " + replay);
+            });
         }
         if (!failures.isEmpty()) {
             throw new LabException("rounds with faults: " + failures.size() + String.join("", failures));

@@ -15,7 +15,7 @@ import org.w3c.dom.Element;
 
 /** Knows the files of libvirt's backup jobs. They lie on top of a disk like an overlay, but hold its old blocks. */
 final class BackupJobs {
-    private static final Path STATUS = Path.of("/run/libvirt/qemu");
+
     private static final Set<ErrorNumber> NO_JOB = Set.of(
             ErrorNumber.VIR_ERR_NO_DOMAIN_BACKUP,
             ErrorNumber.VIR_ERR_NO_SUPPORT,
@@ -52,7 +52,8 @@ final class BackupJobs {
     /** libvirt answers with an error if there is no job, which must not fill its log at every poll. */
     private static boolean mayHaveJob(String name) {
         try {
-            return Files.readString(STATUS.resolve(name + ".xml")).contains("<domainbackup");
+            return Files.readString(StatusFiles.DIRECTORY.resolve(name + ".xml"))
+                    .contains("<domainbackup");
         } catch (IOException | InvalidPathException e) {
             return true;
         }

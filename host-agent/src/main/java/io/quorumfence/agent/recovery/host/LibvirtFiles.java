@@ -26,7 +26,7 @@ final class LibvirtFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtFiles.class);
     private static final String SUFFIX = ".xml";
     private static final List<Path> DIRECTORIES =
-            List.of(Path.of("/run/libvirt/qemu"), Path.of("/etc/libvirt/qemu"), Path.of("/etc/libvirt/qemu/autostart"));
+            List.of(StatusFiles.DIRECTORY, Path.of("/etc/libvirt/qemu"), Path.of("/etc/libvirt/qemu/autostart"));
 
     private final Consumer<String> changed;
     private final Map<Path, WatchKey> watched = new ConcurrentHashMap<>();

@@ -25,7 +25,6 @@ import org.libvirt.LibvirtException;
  * aborts at the end of another migration. Calls block.
  */
 final class PausedArrival {
-    private static final Path PID_FILES = Path.of("/run/libvirt/qemu");
 
     private PausedArrival() {}
 
@@ -38,7 +37,8 @@ final class PausedArrival {
         }
         Path qemu = Path.of(
                 "/proc",
-                Files.readString(PID_FILES.resolve(domain.getName() + ".pid")).strip());
+                Files.readString(StatusFiles.DIRECTORY.resolve(domain.getName() + ".pid"))
+                        .strip());
         String arguments = new String(Files.readAllBytes(qemu.resolve("cmdline")), StandardCharsets.UTF_8);
         if (!arguments.contains("\0-incoming\0")) {
             return false;
