@@ -37,6 +37,7 @@ install_system() {
         >>"$TOP/etc/libvirt/qemu.conf"
     # A VM without a guest ignores the power button.
     echo SHUTDOWN_TIMEOUT=1 >>"$TOP/etc/default/libvirt-guests"
+    [ ! -d "$TOP/etc/sysconfig" ] || echo SHUTDOWN_TIMEOUT=1 >>"$TOP/etc/sysconfig/libvirt-guests"
     # The rest only saves time.
     sed -i /pam_systemd/d "$TOP/etc/pam.d/common-session"
     echo force-unsafe-io >"$TOP/etc/dpkg/dpkg.cfg.d/unsafe-io"
