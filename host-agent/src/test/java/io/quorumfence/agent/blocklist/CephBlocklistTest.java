@@ -152,6 +152,29 @@ class CephBlocklistTest {
         assertThatThrownBy(() -> blocklist("reader", LOOPBACK).list(LIMIT)).hasMessageContaining("access denied");
     }
 
+    @Test
+    void theUserOfTheExampleSiteMayFenceAndWriteHeartbeats() throws IOException {
+        String page = Files.readString(Path.of("../docs/guide/sites.md"));
+        int begin = page.indexOf("ceph auth get-or-create");
+        String create = page.substring(begin, page.indexOf("```", begin))
+                .replace("/etc/ceph/ceph.client.quorumfence.keyring", "site")
+                .replace("client.quorumfence", "client.site");
+        String use = """
+        export CEPH_CONF=client.conf CEPH_ARGS='--id site --keyring site'
+        rados -p quorum put beat client.conf
+        ceph osd down 7 --definitely-dead
+        """;
+
+        ProgramRun run = ProgramRun.of(
+                List.of("env", "-C", home.toString(), "CEPH_CONF=ceph.conf", "sh", "-ec", create + use), "", LIMIT);
+
+        assertThat(run.code()).as(run.complaint()).isZero();
+        Blocklist blocklist = blocklist("site", LOOPBACK);
+        blocklist.add(PEER, LIMIT);
+        assertThat(blocklist.list(LIMIT)).containsKey(PEER);
+        blocklist.remove(PEER, LIMIT);
+    }
+
     private static InetAddress address(String literal) {
         try {
             return InetAddress.getByName(literal);
