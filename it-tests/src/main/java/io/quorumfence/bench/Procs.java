@@ -3,6 +3,7 @@ package io.quorumfence.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.Map;
 /**
  * What /proc says of the processes of one program, summed.
  *
+ * @param cpuTicks including the children that have ended
  * @param readBytes by system calls, pipes included
  * @param diskReadBytes of block devices, past the cache; 0 where files are not on one
  */
@@ -25,7 +27,7 @@ record Procs(
         long diskWrittenBytes) {
     static final double TICKS_PER_SECOND = 100;
     private static final int UTIME = 11;
-    private static final int STIME = 12;
+    private static final int CSTIME = 14;
 
     /** Those of the given processes whose command is called so; threads count with their process. */
     static Procs of(List<Long> pids, String command) {
@@ -50,7 +52,10 @@ record Procs(
         Map<String, Long> status = numbers(proc.resolve("status"));
         return new Procs(
                 count + 1,
-                cpuTicks + Long.parseLong(words[UTIME]) + Long.parseLong(words[STIME]),
+                cpuTicks
+                        + Arrays.stream(words, UTIME, CSTIME + 1)
+                                .mapToLong(Long::parseLong)
+                                .sum(),
                 rssKiB + status.getOrDefault("VmRSS", 0L),
                 reads + io.getOrDefault("syscr", 0L),
                 writes + io.getOrDefault("syscw", 0L),

@@ -12,7 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,6 +26,7 @@ import picocli.CommandLine.Option;
                 "CPU share, memory and I/O of each agent's programs, three hosts at rest, beside a bare cluster node.",
         mixinStandardHelpOptions = true)
 final class RestBench implements Callable<Integer> {
+    private static final int HOSTS = 3;
     private static final String STAND_IN = "qf-stand-in";
     private static final List<String> PROGRAMS =
             List.of("java", "qf-lane", "qf-keeper", STAND_IN, BaselineNode.PROGRAM);
@@ -40,12 +44,26 @@ final class RestBench implements Callable<Integer> {
     @Option(names = "--profile", defaultValue = "NORMAL", description = "Default ${DEFAULT-VALUE}")
     private Profile profile = Profile.NORMAL;
 
+    @Option(
+            names = "--vms",
+            defaultValue = "0",
+            description = "Idle VMs on each host. Any turns automatic recovery on.")
+    private int vmsPerHost;
+
     @Override
     public Integer call() {
-        LabPlan plan = LabPlan.ordinary(Labs.freshId(), 3, storages, profile);
+        if (vmsPerHost < 0 || vmsPerHost > 90) {
+            throw new IllegalArgumentException("--vms must be from 0 to 90");
+        }
+        Map<String, String> hostOfVm = IntStream.range(0, HOSTS * vmsPerHost)
+                .boxed()
+                .collect(Collectors.toMap(n -> "v" + (n + 1), n -> "h" + (n % HOSTS + 1)));
+        LabPlan plan = plan(hostOfVm.keySet());
         Checkout checkout = Checkout.find().withPackagedJvm();
         try (LiveCell cell = LiveCell.boot(plan, checkout, new Timeline(), System.err::println)) {
             cell.awaitJoined();
+            cell.lab().letIdle(hostOfVm.keySet());
+            cell.startFirst(hostOfVm);
             cell.stopWatching();
             BaselineNode.startOn(cell, checkout);
             pause(settle);
@@ -74,6 +92,25 @@ final class RestBench implements Callable<Integer> {
             withoutAgents(cell);
         }
         return 0;
+    }
+
+    private LabPlan plan(Set<String> vms) {
+        if (vms.isEmpty()) {
+            return LabPlan.ordinary(Labs.freshId(), HOSTS, storages, profile);
+        }
+        return new LabPlan(
+                        Labs.freshId(),
+                        HOSTS,
+                        LabPlan.directories(storages),
+                        profile,
+                        Map.of(),
+                        Map.of(),
+                        1,
+                        List.copyOf(vms),
+                        "off",
+                        Duration.ZERO,
+                        true)
+                .recovering(LabPlan.RESTART);
     }
 
     /** The stand-ins at work: they renew each other's leases. */
@@ -114,6 +151,7 @@ final class RestBench implements Callable<Integer> {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("bench", "rest");
         figures.put("profile", profile.name().toLowerCase(Locale.ROOT));
+        figures.put("vmsPerHost", vmsPerHost);
         figures.put("host", host);
         figures.put("program", program);
         figures.put("processes", spent.count());
