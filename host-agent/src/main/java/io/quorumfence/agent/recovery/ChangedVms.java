@@ -36,7 +36,8 @@ final class ChangedVms {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangedVms.class);
 
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
+    /** On a busy host, an agent's first TLS handshake alone can take a second. */
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(2);
 
     /** Asks who else uses the images that a start writes, and who writes those that it reads. Lists needs and ids. */
     record Question(List<String> written, List<String> read) {
@@ -98,7 +99,7 @@ final class ChangedVms {
                 .toList();
     }
 
-    /** Blocks for up to a second. For an older agent or one that does not answer, the catalog alone decides. */
+    /** Blocks for up to two seconds. For an older agent or one that does not answer, the catalog alone decides. */
     List<ChangedVm> gather(DiskGuard.Request start, Scan.Cell cell) throws InterruptedException {
         Question question = Question.about(start.images());
         Map<HostId, Future<byte[]>> calls = new TreeMap<>();
