@@ -1,7 +1,10 @@
 package io.quorumfence.lab.chaos;
 
 import io.quorumfence.lab.ground.Command;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,6 +14,12 @@ import java.util.stream.Stream;
 final class CellCommands {
     private static final int REFUSED = 3;
 
+    /** The time in which a VM's old host must remove its definition. */
+    private static final Duration REMOVAL = Duration.ofSeconds(5);
+
+    private record Move(String destination, long endedNs) {}
+
+    private final Map<String, Move> moves = new HashMap<>();
     private final RoundLog log;
     private final OwnerIntent intent;
     private final InventoryReader reader;
@@ -36,11 +45,21 @@ final class CellCommands {
             if (after.running(uuid).isEmpty()) {
                 off.add(uuid);
             }
+            if (said.code() == 0 && !operation.mayStop()) {
+                String destination = after.running(uuid).map(Domain::host).orElse(operation.host());
+                moves.put(uuid, new Move(destination, System.nanoTime()));
+            }
         }
         off.removeIf(vm -> after.stored(vm).stream().anyMatch(Domain::autostart));
         after.running().stream()
                 .filter(vm -> off.remove(vm.uuid()))
                 .forEach(vm -> log.fault("surprise-start", vm.label() + " runs, and nobody has started it"));
+    }
+
+    /** Whether such a command has just put the VM on another host than this one. */
+    boolean hasJustLeft(String uuid, String host) {
+        Move move = moves.get(uuid);
+        return move != null && !move.destination.equals(host) && System.nanoTime() - move.endedNs < REMOVAL.toNanos();
     }
 
     private Optional<String> falseSuccess(Operation operation, Inventory after) {

@@ -115,6 +115,8 @@ final class Owners {
         Domain vm = operation.vm();
         Qemu started = reader.ifStarted(vm, operation.host());
         return (refusal.contains("definition-superseded") && intent.isOutdated(vm))
+                || (refusal.contains("an operator has moved the VM")
+                        && cellCommands.hasJustLeft(vm.uuid(), operation.host()))
                 || Stream.concat(before.qemus().stream(), down.stream())
                         // A revert replaces the VM's own process.
                         .filter(other -> !(other.domain().uuid().equals(vm.uuid())
