@@ -122,7 +122,7 @@ ClaimedAndProven(c, s) ==
 ClaimDecided(c, s) == ClaimOpened(c, s) \/ ClaimedAndProven(c, s)
 
 (* For any reason: the claimer sees the suspect, is unfit, is in shadow mode or shuts down, or the suspect objects.
-   After a kill by SSH the code writes ABANDONED instead. Only the storm guard, which is not modelled, tells them apart. *)
+   After a kill by SSH the code writes ABANDONED instead. Only the storm guard, not modelled, tells them apart. *)
 ClaimWithdrawn(k) ==
     /\ claims[k].stage = "CLAIMED" /\ (Member(claims[k].claimer) \/ Member(claims[k].suspect))
     /\ Stage(k, "WITHDRAWN") /\ UNCHANGED <<machine, joined, gone, permits, flight>>
