@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * down the pipe, and is kept nowhere.
  */
 final class DeviceCall {
+    private static final int ENDED_BY_SIGTERM = 128 + 15;
     private static final int SECRET_MAX = 4_096;
     private static final Duration SECRET_LIMIT = Duration.ofSeconds(2);
 
@@ -80,7 +81,10 @@ final class DeviceCall {
         } catch (IOException e) {
             line = "";
         }
-        begun.waitFor();
+        if (begun.waitFor() == ENDED_BY_SIGTERM) {
+            // qf-power blocks that signal before it starts the fence agent, so nothing can still be running.
+            return "killed";
+        }
         for (long leftNs = deadlineNs - clock.nowNs(); line.isEmpty() && leftNs > 0; ) {
             TimeUnit.NANOSECONDS.sleep(leftNs);
             leftNs = deadlineNs - clock.nowNs();

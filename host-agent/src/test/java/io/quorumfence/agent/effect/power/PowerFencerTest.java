@@ -271,6 +271,30 @@ class PowerFencerTest {
         }
     }
 
+    /** The held lock keeps qf-power at its beginning, where SIGTERM still ends it at once. */
+    @Test
+    void aCallThatIsStoppedAsItBeginsDoesNotWaitForItsDeadline() throws IOException {
+        Process holder = new ProcessBuilder(
+                        "flock", "--no-fork", directory + "/power-h3.lock", "sh", "-c", "echo; exec cat")
+                .start();
+        try (PowerFencer fencer = fencer(List.of(List.of(device("0", "0"))))) {
+            assertThat(holder.getInputStream().read()).isEqualTo('\n');
+            fencer.run(command(PowerAction.OFF, in(300_000), in(300_000)));
+            Await.until(
+                    "qf-power runs",
+                    () -> ProcessHandle.current()
+                            .children()
+                            .anyMatch(p -> p.info().commandLine().orElse("").contains("qf-power --lock " + directory)));
+
+            fencer.end(new EndPower(TOKEN, HOST, true));
+
+            assertThat(next().answer()).isEqualTo(PowerAnswer.UNKNOWN);
+            assertThat(said()).isEmpty();
+        } finally {
+            holder.destroy();
+        }
+    }
+
     /** Its metadata is that of a real fence agent. */
     private PowerSpec checked(String status, Duration timeout, Duration window) throws IOException {
         assumeTrue(Files.isExecutable(Path.of("/usr/sbin/fence_ipmilan")), "skipped: fence-agents is not installed");
