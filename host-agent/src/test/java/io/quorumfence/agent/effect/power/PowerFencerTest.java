@@ -289,6 +289,8 @@ class PowerFencerTest {
             fencer.end(new EndPower(TOKEN, HOST, true));
 
             assertThat(next().answer()).isEqualTo(PowerAnswer.UNKNOWN);
+            holder.destroy();
+            assertThat(Await.<Observation>next(seen)).isEqualTo(new PowerEnded(TOKEN, true));
             assertThat(said()).isEmpty();
         } finally {
             holder.destroy();
