@@ -167,6 +167,8 @@ final class LabFiles {
                 UseDNS no
                 LogLevel VERBOSE
                 PidFile /run/sshd.pid
+                # Bash runs ~/.bashrc before a forced command, and /root is that of the lab's machine.
+                SetEnv HOME=/nonexistent
                 """);
         Path helper = checkout.firstBuildOf(plan).hostPrograms().resolve("qf-fence-helper");
         CellKeys.secret(etc.resolve("authorized_keys"), "command=\"'" + helper + "'\",restrict " + siblingsKey + "\n");

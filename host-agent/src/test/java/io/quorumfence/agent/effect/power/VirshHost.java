@@ -49,7 +49,9 @@ final class VirshHost implements AutoCloseable {
                 "ListenAddress 127.0.0.1:" + port + "\nHostKey " + directory.resolve("host") + "\nAuthorizedKeysFile "
                         + directory.resolve("authorized")
                         + "\nPidFile none\nUsePAM no\nStrictModes no\nPasswordAuthentication no\nUseDNS no\n"
-                        + "PermitRootLogin prohibit-password\n");
+                        + "PermitRootLogin prohibit-password\n"
+                        // The login shell must not run the developer's own start-up files.
+                        + "SetEnv HOME=" + directory + "\n");
         Files.writeString(
                 directory.resolve("domain.xml"),
                 "<domain type='qemu'><name>" + DOMAIN + "</name><memory unit='MiB'>16</memory><vcpu>1</vcpu>"

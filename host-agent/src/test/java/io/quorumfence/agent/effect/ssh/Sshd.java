@@ -50,6 +50,8 @@ final class Sshd implements AutoCloseable {
                 .append('\n');
         config.append("PidFile none\nUsePAM no\nStrictModes no\nPasswordAuthentication no\nUseDNS no\n");
         config.append("PermitRootLogin forced-commands-only\n");
+        // Bash runs ~/.bashrc before a forced command. The developer's own can print text or hang.
+        config.append("SetEnv HOME=").append(directory).append('\n');
         Files.writeString(directory.resolve("sshd_config"), config.toString());
         PidBox box = PidBox.start("sh -c 'mkdir /run/sshd && exec /usr/sbin/sshd -D -e -f "
                 + directory.resolve("sshd_config") + " 2>" + directory.resolve("sshd.log") + "'");
