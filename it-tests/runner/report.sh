@@ -22,8 +22,9 @@ follow_maven() {
         printf '%.300s\n' "$line"
         left=$FAILURE_LINES
         ;;
-      '[ERROR] ' | '[ERROR] '*'[Help '* | '[ERROR] '*'e-run Maven'* | '[ERROR] For more information'*) ;;
-      '[ERROR] After correcting'* | '[ERROR] '*' -rf :'* | '[ERROR] See dump files'*) ;;
+      '[ERROR] ' | '[ERROR] [Help '* | '[ERROR] -> [Help '* | '[ERROR] '*'e-run Maven'*) ;;
+      '[ERROR] For more information'* | '[ERROR] After correcting'*) ;;
+      '[ERROR] '*' -rf :'* | '[ERROR] See dump files'*) ;;
       '[ERROR] '*) printf '%.300s\n' "$line" ;;
       '[INFO] '* | '[WARNING] '*) left=0 ;;
       *) if ((left-- > 0)); then printf '%.300s\n' "$line"; fi ;;

@@ -273,6 +273,16 @@ class LauncherTest {
     }
 
     @Test
+    void anErrorOfMavenItselfIsShownWithoutItsGeneralAdvice() {
+        String cause = "[ERROR] Failed to execute goal on project p: Could not resolve dependencies -> [Help 1]";
+        checkout.set("TESTS_SAY", cause + "\n[ERROR] -> [Help 1]\n[ERROR] [Help 1] a link\n[INFO] BUILD FAILURE");
+
+        assertThat(checkout.qf("test").out())
+                .filteredOn(line -> line.startsWith("[ERROR]"))
+                .containsExactly(cause);
+    }
+
+    @Test
     void testExtendedLintsAndRunsTheTestsAndScenariosOfItsTier() {
         assertThat(checkout.qf("test", "--extended").exitCode()).isZero();
         assertThat(checkout.callsOf("mvn"))
