@@ -52,19 +52,7 @@ final class RecoveryBench implements Callable<Integer> {
         }
         List<String> vms =
                 IntStream.rangeClosed(1, count).mapToObj(n -> "v" + n).toList();
-        LabPlan plan = new LabPlan(
-                        Labs.freshId(),
-                        3,
-                        LabPlan.directories(3),
-                        Profile.FAST,
-                        Map.of(),
-                        Map.of(),
-                        1,
-                        vms,
-                        "off",
-                        Duration.ZERO,
-                        true)
-                .recovering(LabPlan.RESTART);
+        LabPlan plan = planWithRecovery(3, 3, Profile.FAST, vms);
         Checkout checkout = Checkout.find();
         try (LiveCell cell = LiveCell.boot(plan, checkout, new Timeline(), line -> {})) {
             try {
@@ -187,5 +175,21 @@ final class RecoveryBench implements Callable<Integer> {
                 .toList()
                 .forEach(CompletableFuture::join);
         return System.nanoTime() - begunNs;
+    }
+
+    static LabPlan planWithRecovery(int hosts, int storages, Profile profile, List<String> vms) {
+        return new LabPlan(
+                        Labs.freshId(),
+                        hosts,
+                        LabPlan.directories(storages),
+                        profile,
+                        Map.of(),
+                        Map.of(),
+                        1,
+                        vms,
+                        "off",
+                        Duration.ZERO,
+                        true)
+                .recovering(LabPlan.RESTART);
     }
 }

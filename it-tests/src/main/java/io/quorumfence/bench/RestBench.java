@@ -98,19 +98,7 @@ final class RestBench implements Callable<Integer> {
         if (vms.isEmpty()) {
             return LabPlan.ordinary(Labs.freshId(), HOSTS, storages, profile);
         }
-        return new LabPlan(
-                        Labs.freshId(),
-                        HOSTS,
-                        LabPlan.directories(storages),
-                        profile,
-                        Map.of(),
-                        Map.of(),
-                        1,
-                        List.copyOf(vms),
-                        "off",
-                        Duration.ZERO,
-                        true)
-                .recovering(LabPlan.RESTART);
+        return RecoveryBench.planWithRecovery(HOSTS, storages, profile, List.copyOf(vms));
     }
 
     /** The stand-ins at work: they renew each other's leases. */

@@ -36,7 +36,7 @@ final class ChangedVms {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangedVms.class);
 
-    /** On a busy host, an agent's first TLS handshake alone can take a second. */
+    /** On a busy host, the first call after an agent's start can take more than a second. */
     private static final Duration CALL_LIMIT = Duration.ofSeconds(2);
 
     /** Asks who else uses the images that a start writes, and who writes those that it reads. Lists needs and ids. */
