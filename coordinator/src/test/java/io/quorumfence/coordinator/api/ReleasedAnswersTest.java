@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.testkit.Extended;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -13,14 +14,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The answers keep every field and value that they had in the released API, with null and absent told apart. Each line
  * of the file is a step of {@link ApiTour}, a tab and the answer. Sentences and times stand there as their type.
  */
-@EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
+@Extended
 class ReleasedAnswersTest {
     private static final Path PINNED = Path.of("src/test/resources/released/answers.txt");
     private static final Pattern VARIES = Pattern.compile(".*Ms|at|seq|management|storage|redeemUrl|queued|title|detail"
@@ -85,6 +85,10 @@ class ReleasedAnswersTest {
                     differences);
         }
         assertThat(differences).isEmpty();
-        assertThat(pinned).hasSameSizeAs(answers.keySet());
+        assertThat(answers.keySet().stream()
+                        .filter(step -> pinned.stream().noneMatch(line -> line.startsWith(step + "\t")))
+                        .map(step -> step + "\t" + masked("", answers.get(step))))
+                .as("lines to add to " + PINNED)
+                .isEmpty();
     }
 }
