@@ -87,7 +87,7 @@ class ReleasedAnswersTest {
         assertThat(differences).isEmpty();
         assertThat(answers.keySet().stream()
                         .filter(step -> pinned.stream().noneMatch(line -> line.startsWith(step + "\t")))
-                        .map(step -> step + "\t" + masked("", answers.get(step))))
+                        .map(step -> step + "\t" + masked("", answers.getOrDefault(step, new JsonObject()))))
                 .as("lines to add to " + PINNED)
                 .isEmpty();
     }
