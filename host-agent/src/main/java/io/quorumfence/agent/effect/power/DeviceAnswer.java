@@ -18,14 +18,19 @@ record DeviceAnswer(Kind kind, String words) {
         return new DeviceAnswer(Kind.NOT_BEGUN, why);
     }
 
-    /** Of the one line that qf-power prints. */
-    static DeviceAnswer of(String line) {
+    /**
+     * Of the one line that qf-power prints.
+     *
+     * @param stopped whether this agent stopped the call; qf-power prints the same line as at the deadline
+     */
+    static DeviceAnswer of(String line, boolean stopped) {
         return switch (line) {
             case "exit 0" -> new DeviceAnswer(Kind.ZERO, line);
             case "exit 2" -> new DeviceAnswer(Kind.TWO, line);
             case "late" -> notBegun("not started: too late");
             case "unavailable" -> notBegun("its program cannot be run");
-            case "killed" -> new DeviceAnswer(Kind.OTHER, "no answer in time, killed");
+            case "killed" ->
+                new DeviceAnswer(Kind.OTHER, stopped ? "stopped, no longer needed" : "no answer in time, killed");
             default -> new DeviceAnswer(Kind.OTHER, line.matches("(exit|signal) \\d{1,3}") ? line : "no clear result");
         };
     }

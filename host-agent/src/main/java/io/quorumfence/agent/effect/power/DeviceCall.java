@@ -31,7 +31,7 @@ final class DeviceCall {
     private final Path lock;
     private final NanoClock clock;
     private @Nullable Process process;
-    private boolean stopped;
+    private volatile boolean stopped;
 
     DeviceCall(PowerSpec spec, PowerDevice device, Path lock, NanoClock clock) {
         this.spec = spec;
@@ -53,10 +53,13 @@ final class DeviceCall {
         } catch (SecretException e) {
             return DeviceAnswer.notBegun(e.getMessage() == null ? "no password" : e.getMessage());
         } catch (IOException e) {
-            return DeviceAnswer.notBegun("cannot start " + spec.program().getFileName());
+            return DeviceAnswer.notBegun(
+                    stopped
+                            ? "not started, no longer needed"
+                            : "cannot start " + spec.program().getFileName());
         }
         try {
-            return DeviceAnswer.of(lineOf(begun, request, deadlineNs));
+            return DeviceAnswer.of(lineOf(begun, request, deadlineNs), stopped);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new DeviceAnswer(DeviceAnswer.Kind.OTHER, "the agent is stopping");

@@ -288,7 +288,9 @@ class PowerFencerTest {
 
             fencer.end(new EndPower(TOKEN, HOST, true));
 
-            assertThat(next().answer()).isEqualTo(PowerAnswer.UNKNOWN);
+            PowerAnswered answered = next();
+            assertThat(answered.answer()).isEqualTo(PowerAnswer.UNKNOWN);
+            assertThat(answered.evidence()).endsWith("fence_test: stopped, no longer needed");
             holder.destroy();
             assertThat(Await.<Observation>next(seen)).isEqualTo(new PowerEnded(TOKEN, true));
             assertThat(said()).isEmpty();
