@@ -35,6 +35,7 @@ public final class PeerClient implements AutoCloseable {
     /** Both ends are ours, and Java 17 has it: nothing older is spoken. */
     public static final Set<String> PROTOCOLS = Set.of("TLSv1.3");
 
+    private static final int NOT_FOUND = 404;
     private static final int CONNECTIONS_PER_ADDRESS = 8;
     /** Shorter than the server keeps a connection, so that the server does not close it under a call. */
     private static final int KEPT_SECONDS = 20;
@@ -76,7 +77,8 @@ public final class PeerClient implements AutoCloseable {
 
     /**
      * Posts a message and returns the answer's body; fails unless the status is 200. After a call without any answer,
-     * the next call to that host uses its next network.
+     * the next call to that host uses its next network. If the host's release does not have the path, the failure is an
+     * {@link UnsupportedOperationException}.
      */
     public Future<byte[]> post(HostId host, String path, Record message, Duration limit) {
         List<String> all = addresses.apply(host);
@@ -91,7 +93,10 @@ public final class PeerClient implements AutoCloseable {
                     networks.put(host, (network + 1) % all.size());
                     return Future.failedFuture(cause);
                 })
-                .expecting(HttpResponseExpectation.SC_OK)
+                .expecting(HttpResponseExpectation.SC_OK.wrappingFailure(
+                        (response, failure) -> response.statusCode() == NOT_FOUND
+                                ? new UnsupportedOperationException("the agent of " + host + " does not serve " + path)
+                                : failure))
                 .map(response -> response.body().getBytes());
     }
 

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Tells the hook which images the VMs of all hosts have just got. It does not call libvirt, which a hook may block. */
 final class ChangedVms {
@@ -119,12 +120,13 @@ final class ChangedVms {
                                 Answer.class)
                         .vms);
             } catch (ExecutionException | IOException e) {
-                LOG.warn(
-                        "{} does not say which disks its VMs have just got, so the start of {} is checked"
-                                + " only against the catalog: {}",
-                        call.getKey(),
-                        start.name(),
-                        Objects.requireNonNullElse(e.getCause(), e).getMessage());
+                LOG.atLevel(e.getCause() instanceof UnsupportedOperationException ? Level.DEBUG : Level.WARN)
+                        .log(
+                                "{} does not say which disks its VMs have just got, so the start of {} is checked"
+                                        + " only against the catalog: {}",
+                                call.getKey(),
+                                start.name(),
+                                Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
         }
         return all;

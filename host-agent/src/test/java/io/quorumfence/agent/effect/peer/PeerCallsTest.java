@@ -1,6 +1,7 @@
 package io.quorumfence.agent.effect.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.agent.api.AgentApi;
 import io.quorumfence.agent.api.ApiSettings;
@@ -136,6 +137,23 @@ class PeerCallsTest {
                                     .otherwise(false)
                                     .await()))
                     .containsExactly(false, true, false, true);
+        }
+    }
+
+    @Test
+    void aClientTellsAPathThatThePeerLacksFromOtherFailures() throws Exception {
+        agent("h2", STORAGE, asked -> new ReplyCommand.ReplyStorage(asked.reply(), true));
+        TlsFiles tls = tls("h1");
+        var question = new PeerMessages.StorageRequest(1, new StorageId("s1"));
+        record Malformed(String text) {}
+        try (var client =
+                new PeerClient(vertx(), tls.trust(), tls.identity(), port, host -> List.of(STORAGE), PATIENT)) {
+            assertThatThrownBy(client.post(H2, "/v1/unknown", question, PATIENT)::await)
+                    .isInstanceOf(UnsupportedOperationException.class)
+                    .hasMessage("the agent of h2 does not serve /v1/unknown");
+            assertThatThrownBy(client.post(H2, PeerJson.STORAGE_PATH, new Malformed(""), PATIENT)::await)
+                    .isNotInstanceOf(UnsupportedOperationException.class)
+                    .hasMessageContaining("400");
         }
     }
 
