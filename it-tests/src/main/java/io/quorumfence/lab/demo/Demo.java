@@ -84,7 +84,7 @@ public final class Demo {
         screen.title("3. The management network of " + HOME + " is cut, so it looks dead to the management software.");
         long workedBefore = cell.workCount(HOME);
         cell.cutManagement(HOME);
-        watch(cell, CUT_FOR);
+        watch(cell, ELSEWHERE, CUT_FOR);
         whoSeesWhom(cell);
         refused(cell, "while-cut");
         expect(cell.works(HOME) && cell.workCount(HOME) > workedBefore, "the VM kept running on " + HOME);
@@ -128,14 +128,15 @@ public final class Demo {
     }
 
     private void once(DemoCell cell, Decision decision, long lostNs) {
+        String destination = decision.destination();
         screen.title(
-                "5. The agent of " + ELSEWHERE + " redeems the permit and starts the VM from its stored definition.");
-        boolean works = LiveCell.reached(() -> cell.works(ELSEWHERE), Duration.ofSeconds(60));
+                "5. The agent of " + destination + " redeems the permit and starts the VM from its stored definition.");
+        boolean works = LiveCell.reached(() -> cell.works(destination), Duration.ofSeconds(60));
         long workingNs = System.nanoTime();
-        expect(works, "the VM runs on " + ELSEWHERE);
-        watch(cell, Duration.ofSeconds(3));
-        expect(!cell.works(HOME) && cell.works(ELSEWHERE), "and nowhere else");
-        expect(cell.startCount(ELSEWHERE) == 1, "it was started there exactly once");
+        expect(works, "the VM runs on " + destination);
+        watch(cell, destination, Duration.ofSeconds(3));
+        expect(cell.hosts().stream().filter(cell::works).toList().equals(List.of(destination)), "and nowhere else");
+        expect(cell.startCount(destination) == 1, "it was started there exactly once");
         summary.add("permit to a running VM        " + seconds(workingNs - decision.answeredNs()));
         summary.add("power loss to a running VM    " + seconds(workingNs - lostNs));
     }
@@ -209,7 +210,7 @@ public final class Demo {
                         .isPresent());
     }
 
-    private void watch(DemoCell cell, Duration span) {
+    private void watch(DemoCell cell, String other, Duration span) {
         long endNs = System.nanoTime() + span.toNanos();
         while (System.nanoTime() < endNs) {
             screen.standing(String.format(
@@ -218,8 +219,8 @@ public final class Demo {
                     (endNs - System.nanoTime()) / 1e9,
                     HOME,
                     cell.workCount(HOME),
-                    ELSEWHERE,
-                    cell.workCount(ELSEWHERE)));
+                    other,
+                    cell.workCount(other)));
             LiveCell.reached(() -> System.nanoTime() >= endNs, Duration.ofMillis(200));
         }
     }
