@@ -2,9 +2,8 @@ package io.quorumfence.agent.effect.power;
 
 import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.effect.local.PidBox;
+import io.quorumfence.agent.effect.local.SshdFiles;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -37,21 +36,8 @@ final class VirshHost implements AutoCloseable {
     }
 
     static VirshHost start(Path directory) throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        key(directory.resolve("host"));
-        key(directory.resolve("user"));
+        int port = SshdFiles.write(directory, List.of("127.0.0.1"), "prohibit-password");
         Files.copy(directory.resolve("user.pub"), directory.resolve("authorized"));
-        Files.writeString(
-                directory.resolve("sshd_config"),
-                "ListenAddress 127.0.0.1:" + port + "\nHostKey " + directory.resolve("host") + "\nAuthorizedKeysFile "
-                        + directory.resolve("authorized")
-                        + "\nPidFile none\nUsePAM no\nStrictModes no\nPasswordAuthentication no\nUseDNS no\n"
-                        + "PermitRootLogin prohibit-password\n"
-                        // The login shell must not run the developer's own start-up files.
-                        + "SetEnv HOME=" + directory + "\n");
         Files.writeString(
                 directory.resolve("domain.xml"),
                 "<domain type='qemu'><name>" + DOMAIN + "</name><memory unit='MiB'>16</memory><vcpu>1</vcpu>"
@@ -73,12 +59,6 @@ final class VirshHost implements AutoCloseable {
         host.virsh("define", directory.resolve("domain.xml").toString());
         host.power(true);
         return host;
-    }
-
-    private static void key(Path file) throws Exception {
-        new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "test", "-f", file.toString())
-                .start()
-                .waitFor();
     }
 
     private Optional<String> virsh(String... words) {

@@ -3,6 +3,7 @@ package io.quorumfence.agent.effect.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorumfence.agent.effect.local.SshdFiles;
 import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import io.vertx.core.json.JsonObject;
@@ -20,7 +21,7 @@ class SshAccessTest {
 
     @Test
     void theSshKeyIsNeverPrinted() throws Exception {
-        Sshd.key(dir.resolve("key"));
+        SshdFiles.key(dir.resolve("key"));
         FenceAttempt.Access access = new SshAccess(dir.resolve("key")).get();
         List<String> lines = Files.readAllLines(dir.resolve("key"));
         String body = lines.get(lines.size() - 2);

@@ -3,6 +3,7 @@ package io.quorumfence.agent.effect.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumfence.agent.effect.local.SshdFiles;
 import io.quorumfence.net.SshCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,7 @@ class SshCommandTest {
         assumeTrue(Sshd.isPossible(), "skipped: no sshd in a namespace");
         try (Sshd sshd = Sshd.start(directory, List.of("127.0.0.1"))) {
             sshd.force("echo in");
-            Sshd.key(directory.resolve("other"));
+            SshdFiles.key(directory.resolve("other"));
             String name = "[127.0.0.1]:" + sshd.port() + " ";
             Files.writeString(directory.resolve("config"), """
         IdentityFile %1$s/user

@@ -7,6 +7,7 @@ import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.effect.local.InMemoryTempDir;
 import io.quorumfence.agent.effect.local.Natives;
 import io.quorumfence.agent.effect.local.PidBox;
+import io.quorumfence.agent.effect.local.SshdFiles;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.agent.probe.clock.RawClock;
 import io.quorumfence.agent.probe.libvirt.FakeQemu;
@@ -138,8 +139,8 @@ class SshFencerTest {
 
     @Test
     void aClosedPortIsAmbiguousForATcpStackAnswered() throws Exception {
-        Sshd.key(dir.resolve("host"));
-        Sshd.key(dir.resolve("user"));
+        SshdFiles.key(dir.resolve("host"));
+        SshdFiles.key(dir.resolve("user"));
         int port;
         try (ServerSocket free = new ServerSocket(0)) {
             port = free.getLocalPort();
@@ -152,8 +153,8 @@ class SshFencerTest {
     @RetriedTest(reason = "the client must try to connect before its 2 s expire")
     void silenceOnEveryAddressIsUnreachable() throws Exception {
         connectTimeout = SHORT;
-        Sshd.key(dir.resolve("host"));
-        Sshd.key(dir.resolve("user"));
+        SshdFiles.key(dir.resolve("host"));
+        SshdFiles.key(dir.resolve("user"));
         try (SilentPort one = SilentPort.on("127.0.0.1", 0);
                 SilentPort two = SilentPort.on("127.0.0.2", one.port())) {
             assertThat(two.port()).isEqualTo(one.port());
@@ -167,8 +168,8 @@ class SshFencerTest {
     @RetriedTest(reason = "the client must try to connect before its 2 s expire")
     void silenceOnOneAddressAndARefusalOnTheOtherIsAmbiguous() throws Exception {
         connectTimeout = SHORT;
-        Sshd.key(dir.resolve("host"));
-        Sshd.key(dir.resolve("user"));
+        SshdFiles.key(dir.resolve("host"));
+        SshdFiles.key(dir.resolve("user"));
         try (SilentPort one = SilentPort.on("127.0.0.1", 0)) {
             SshFinished result = fence(
                     new SshTarget(List.of("127.0.0.1", "127.0.0.3"), one.port(), "root", publicKey("host")), LIFE);
@@ -213,8 +214,8 @@ class SshFencerTest {
 
     @Test
     void aServerThatHangsUpIsAmbiguous() throws Exception {
-        Sshd.key(dir.resolve("host"));
-        Sshd.key(dir.resolve("user"));
+        SshdFiles.key(dir.resolve("host"));
+        SshdFiles.key(dir.resolve("user"));
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread hanger = new Thread(() -> {
                 try {
@@ -236,7 +237,7 @@ class SshFencerTest {
     void anotherHostKeyIsAmbiguousAndNothingIsSent() throws Exception {
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1"))) {
             sshd.forceScript("echo asked >>" + dir.resolve("asked"));
-            Sshd.key(dir.resolve("other"));
+            SshdFiles.key(dir.resolve("other"));
             SshTarget target = new SshTarget(List.of("127.0.0.1"), sshd.port(), "root", publicKey("other"));
             SshFinished result = fence(target, LIFE);
             assertThat(result.verdict()).isEqualTo(SshVerdict.AMBIGUOUS);
@@ -249,7 +250,7 @@ class SshFencerTest {
     void anotherUserKeyIsAmbiguous() throws Exception {
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1"))) {
             forceRealHelper(sshd);
-            Sshd.key(dir.resolve("stranger"));
+            SshdFiles.key(dir.resolve("stranger"));
             SshFinished result = fence(spec(sshd.target("127.0.0.1"), "stranger"), LIFE);
             assertThat(result.verdict()).isEqualTo(SshVerdict.AMBIGUOUS);
             assertThat(result.evidence()).contains("login refused");
@@ -269,7 +270,7 @@ class SshFencerTest {
 
     @Test
     void aHostWithoutTargetIsAmbiguous() throws Exception {
-        Sshd.key(dir.resolve("user"));
+        SshdFiles.key(dir.resolve("user"));
         SshFenceSpec spec =
                 new SshFenceSpec(Map.of(), dir.resolve("user"), connectTimeout, commandTimeout, dir.resolve("audit"));
         assertThat(fence(spec, LIFE).verdict()).isEqualTo(SshVerdict.AMBIGUOUS);

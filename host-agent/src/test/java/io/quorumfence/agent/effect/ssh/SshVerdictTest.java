@@ -6,6 +6,7 @@ import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.effect.local.InMemoryTempDir;
 import io.quorumfence.agent.effect.local.Natives;
 import io.quorumfence.agent.effect.local.PidBox;
+import io.quorumfence.agent.effect.local.SshdFiles;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.agent.probe.clock.RawClock;
 import io.quorumfence.agent.probe.libvirt.FakeQemu;
@@ -207,7 +208,7 @@ class SshVerdictTest {
     @Test
     void aChangedHostKeyIsToldWithBothFingerprintsAndTakenBackWhenItIsRightAgain() throws Exception {
         sshd.forceScript("echo never");
-        Sshd.key(dir.resolve("other"));
+        SshdFiles.key(dir.resolve("other"));
         fence(CLOCK, new SshTarget(List.of("127.0.0.1"), sshd.port(), "root", sshd.hostKey("other")));
         assertThat(seen.poll())
                 .isEqualTo(new HostKeyCompared(

@@ -2,11 +2,10 @@ package io.quorumfence.agent.effect.ssh;
 
 import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.effect.local.PidBox;
+import io.quorumfence.agent.effect.local.SshdFiles;
 import io.quorumfence.config.SshTarget;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,39 +31,11 @@ final class Sshd implements AutoCloseable {
     }
 
     static Sshd start(Path directory, List<String> addresses) throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        key(directory.resolve("host"));
-        key(directory.resolve("user"));
-        StringBuilder config = new StringBuilder();
-        addresses.forEach(address -> config.append("ListenAddress ")
-                .append(address)
-                .append(':')
-                .append(port)
-                .append('\n'));
-        config.append("HostKey ").append(directory.resolve("host")).append('\n');
-        config.append("AuthorizedKeysFile ")
-                .append(directory.resolve("authorized"))
-                .append('\n');
-        config.append("PidFile none\nUsePAM no\nStrictModes no\nPasswordAuthentication no\nUseDNS no\n");
-        config.append("PermitRootLogin forced-commands-only\n");
-        // Bash runs ~/.bashrc before a forced command. The developer's own can print text or hang.
-        config.append("SetEnv HOME=").append(directory).append('\n');
-        Files.writeString(directory.resolve("sshd_config"), config.toString());
+        int port = SshdFiles.write(directory, addresses, "forced-commands-only");
         PidBox box = PidBox.start("sh -c 'mkdir /run/sshd && exec /usr/sbin/sshd -D -e -f "
                 + directory.resolve("sshd_config") + " 2>" + directory.resolve("sshd.log") + "'");
         Await.until("sshd listens", () -> addresses.stream().allMatch(address -> accepts(address, port)));
         return new Sshd(box, directory, port);
-    }
-
-    static void key(Path file) throws Exception {
-        if (!Files.exists(file)) {
-            new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "test", "-f", file.toString())
-                    .start()
-                    .waitFor();
-        }
     }
 
     /** What the user key's holder gets, whatever he asks for. */
