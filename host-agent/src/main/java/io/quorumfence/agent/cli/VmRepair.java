@@ -81,6 +81,9 @@ final class VmRepair {
                     + vm.entry().vm() + (vm.hold().isEmpty() ? "." : " --force."));
             return;
         }
+        if (!isStopped && isSame(vm, digest)) {
+            out.accept("The definition is unchanged.");
+        }
         for (int look = 0; !again().stream().allMatch(now -> has(now, digest)); look++) {
             if (look == LOOKS) {
                 throw StartException.unavailable("the agent has not taken the new definition yet; see qf recovery");
@@ -105,10 +108,13 @@ final class VmRepair {
     }
 
     private boolean has(VmLookup.Match match, String digest) {
+        return isSame(match, digest)
+                && (match.entry().home().equals(config.cell().host()) || !match.down());
+    }
+
+    private static boolean isSame(VmLookup.Match match, String digest) {
         Machine machine = match.entry().machine();
-        return machine != null
-                && machine.stored().equals(digest)
-                && (machine.home().equals(config.cell().host()) || !match.down());
+        return machine != null && machine.stored().equals(digest);
     }
 
     private List<VmLookup.Match> again() {
