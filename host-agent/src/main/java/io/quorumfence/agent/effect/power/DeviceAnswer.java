@@ -30,7 +30,7 @@ record DeviceAnswer(Kind kind, String words) {
             case "late" -> notBegun("not started: too late");
             case "unavailable" -> notBegun("its program cannot be run");
             case "killed" ->
-                new DeviceAnswer(Kind.OTHER, stopped ? "stopped, no longer needed" : "no answer in time, killed");
+                new DeviceAnswer(Kind.OTHER, stopped ? "cancelled before it answered" : "no answer in time, killed");
             default -> new DeviceAnswer(Kind.OTHER, line.matches("(exit|signal) \\d{1,3}") ? line : "no clear result");
         };
     }

@@ -55,7 +55,7 @@ final class DeviceCall {
         } catch (IOException e) {
             return DeviceAnswer.notBegun(
                     stopped
-                            ? "not started, no longer needed"
+                            ? "not started: cancelled"
                             : "cannot start " + spec.program().getFileName());
         }
         try {

@@ -68,16 +68,17 @@ class PowerFencerTest {
     }
 
     private PowerFencer fencer(List<List<PowerDevice>> levels) {
-        return new PowerFencer(
-                new PowerSpec(
-                        Natives.program("qf-power"),
-                        directory,
-                        directory,
-                        Map.of(HOST, levels),
-                        Duration.ofSeconds(60),
-                        Duration.ofHours(1)),
-                clock,
-                seen::add);
+        return new PowerFencer(spec(levels), clock, seen::add);
+    }
+
+    private PowerSpec spec(List<List<PowerDevice>> levels) {
+        return new PowerSpec(
+                Natives.program("qf-power"),
+                directory,
+                directory,
+                Map.of(HOST, levels),
+                Duration.ofSeconds(60),
+                Duration.ofHours(1));
     }
 
     private long in(long ms) {
@@ -271,6 +272,18 @@ class PowerFencerTest {
         }
     }
 
+    @Test
+    void aCallThatIsStoppedBeforeItBeginsRunsNoFenceAgent() throws IOException {
+        PowerDevice device = device("0", "0");
+        DeviceCall call = new DeviceCall(spec(List.of(List.of(device))), device, directory.resolve("lock"), clock);
+
+        call.stop();
+
+        assertThat(call.run(PowerAction.OFF, in(59_000), in(60_000)))
+                .isEqualTo(DeviceAnswer.notBegun("not started: cancelled"));
+        assertThat(said()).isEmpty();
+    }
+
     /** The held lock keeps qf-power at its beginning, where SIGTERM still ends it at once. */
     @Test
     void aCallThatIsStoppedAsItBeginsDoesNotWaitForItsDeadline() throws IOException {
@@ -290,7 +303,7 @@ class PowerFencerTest {
 
             PowerAnswered answered = next();
             assertThat(answered.answer()).isEqualTo(PowerAnswer.UNKNOWN);
-            assertThat(answered.evidence()).endsWith("fence_test: stopped, no longer needed");
+            assertThat(answered.evidence()).endsWith("fence_test: cancelled before it answered");
             holder.destroy();
             assertThat(Await.<Observation>next(seen)).isEqualTo(new PowerEnded(TOKEN, true));
             assertThat(said()).isEmpty();
