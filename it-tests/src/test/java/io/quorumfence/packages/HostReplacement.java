@@ -24,7 +24,7 @@ final class HostReplacement {
         second.await("{ virsh list; ssh kvm3 virsh list; } | grep -q 'vm1.*running'");
         Map<String, Long> vms = cell.qemuPids();
 
-        second.run("ssh-keygen -R kvm1");
+        second.acceptNewHostKey(first);
         assertThat(second.run("! qf cell rejoin kvm1")).contains("If they are lost, add --replace-authority");
         assertThat(second.run("qf cell rejoin kvm1 --replace-authority --keys /run/cell1-keys; rm -r /run/cell1-keys"))
                 .contains("Host kvm1 is back in the cell");

@@ -102,7 +102,7 @@ class InstallGuideTest {
         second.wipe();
         second.powerOn();
         second.install(SystemdCell.CURRENT);
-        first.run("ssh-keygen -R kvm2");
+        first.acceptNewHostKey(second);
         Guide.follow(Guide.blocks("docs/reference/reinstall.md", ""), cell);
         assertThat(first.run("qf doctor /root/cell.yaml || [ $? = 1 ]")).contains("equal on the 3 hosts");
         second.await("qf status && qf hook status");

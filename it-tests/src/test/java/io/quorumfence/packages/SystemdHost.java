@@ -93,6 +93,11 @@ record SystemdHost(Path lab, String name) {
         Command.of("rm", "-rf", home().resolve("disk")).check("cannot wipe " + name);
     }
 
+    /** Step 4 of docs/reference/reinstall.md. Without the login, qf knows only the cell's copy of the old key. */
+    void acceptNewHostKey(SystemdHost reinstalled) {
+        run("ssh-keygen -R %1$s; ssh -n root@%1$s true".formatted(reinstalled.name()));
+    }
+
     /** Installs or upgrades agent and coordinator from {@link SystemdCell#CURRENT} or {@link SystemdCell#RELEASED}. */
     void install(String packages) {
         run("apt-get install -qqy --reinstall --allow-downgrades " + packages + "/quorumfence-{agent,coordinator}_*");
