@@ -14,6 +14,10 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.ext.web.Router;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -119,16 +123,29 @@ public final class AgentApi implements Deployable {
         if (closing) {
             return;
         }
-        vertx.createHttpServer(options())
-                .requestHandler(router)
-                // A caller that TLS turns away is the caller's matter; a port scan must not fill the log.
-                .exceptionHandler(e -> LOG.debug("a connection to {} ended: {}", address, e.getMessage()))
-                .listen(settings.port(), address)
+        vertx.executeBlocking(() -> requireFree(address), false)
+                .compose(free -> vertx.createHttpServer(options())
+                        .requestHandler(router)
+                        // A caller that TLS turns away is the caller's matter; a port scan must not fill the log.
+                        .exceptionHandler(e -> LOG.debug("a connection to {} ended: {}", address, e.getMessage()))
+                        .listen(settings.port(), address))
                 .onSuccess(server -> bound(vertx, address, server))
                 .onFailure(e -> {
                     complain(address, String.valueOf(e.getMessage()));
                     vertx.setTimer(BIND_RETRY_MS, ignored -> bind(vertx, router, address));
                 });
+    }
+
+    /**
+     * A server loads its TLS keys before it binds, which is costly. Repeated at the agent's priority, that would starve
+     * the VMs, and a boot that has yet to set the address.
+     */
+    private SocketAddress requireFree(String address) throws IOException {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(address, settings.port()));
+            return probe.getLocalSocketAddress();
+        }
     }
 
     private void bound(Vertx vertx, String address, HttpServer server) {

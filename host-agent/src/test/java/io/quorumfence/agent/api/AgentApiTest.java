@@ -2,6 +2,9 @@ package io.quorumfence.agent.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
@@ -25,13 +28,18 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class AgentApiTest {
     @RegisterExtension
@@ -363,6 +371,32 @@ class AgentApiTest {
             assertThat(late.bound().isComplete()).isFalse();
         }
         late.bound().await(60, TimeUnit.SECONDS);
+    }
+
+    /** The TLS files do not exist, so an attempt that loads them fails for that reason. */
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, Address already in use", "192.0.2.99, assign requested address"})
+    void anAttemptThatCannotBindLoadsNoKeys(String address, String reason, @TempDir Path empty) throws Exception {
+        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent line) {
+                lines.add(line.getFormattedMessage());
+            }
+        };
+        appender.start();
+        Logger log = (Logger) LoggerFactory.getLogger(AgentApi.class);
+        log.addAppender(appender);
+        try (ServerSocket predecessor = new ServerSocket()) {
+            predecessor.bind(new InetSocketAddress("127.0.0.1", 0));
+            Path missing = empty.resolve("missing.pem");
+
+            bench.deployed(address, predecessor.getLocalPort(), new TlsFiles(missing, missing, missing));
+
+            assertThat(lines.poll(60, TimeUnit.SECONDS)).contains("cannot serve HTTP on " + address, reason);
+        } finally {
+            log.detachAppender(appender);
+        }
     }
 
     private static Permit permit(PermitStage stage) {

@@ -157,12 +157,16 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
     }
 
     AgentApi deployed(int onPort) throws Exception {
+        return deployed("127.0.0.1", onPort, authority().host("h1"));
+    }
+
+    AgentApi deployed(String address, int onPort, TlsFiles tls) throws Exception {
         ApiSettings settings = new ApiSettings(
                 new HostId("h1"),
                 Set.of(new HostId("h1"), new HostId("h2"), new HostId("h3")),
-                List.of("127.0.0.1"),
+                List.of(address),
                 onPort,
-                authority().host("h1"),
+                tls,
                 deadline,
                 deadline);
         ApiSources sources = new ApiSources(
