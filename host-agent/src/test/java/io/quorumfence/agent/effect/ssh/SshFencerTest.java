@@ -193,7 +193,8 @@ class SshFencerTest {
     @Test
     void ofTwoGoodAddressesOnlyOneIsAsked() throws Exception {
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1", "127.0.0.2"))) {
-            sshd.forceScript(filledIn("echo asked >>" + dir.resolve("asked") + "; sleep 0.6; echo '$DEAD'"));
+            sshd.forceScript(
+                    filledIn("read -r request; echo asked >>" + dir.resolve("asked") + "; sleep 0.6; echo '$DEAD'"));
             SshFinished result = fence(sshd.target("127.0.0.1", "127.0.0.2"), LIFE);
             assertThat(result.verdict()).isEqualTo(SshVerdict.CONFIRMED_DEAD);
             assertThat(dir.resolve("asked")).hasContent("asked");
@@ -297,7 +298,7 @@ class SshFencerTest {
     @Test
     void remoteWordsStayInTheAuditThatOnlyItsOwnerReads() throws Exception {
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1"))) {
-            sshd.forceScript("echo password=hunter2; echo secret-too >&2");
+            sshd.forceScript("read -r request; echo password=hunter2; echo secret-too >&2");
             SshFinished result = fence(sshd.target("127.0.0.1"), LIFE);
             assertThat(result.evidence())
                     .doesNotContain("hunter2")
@@ -317,7 +318,7 @@ class SshFencerTest {
     void aWarmedUpFencerIsQuick() throws Exception {
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1"));
                 SshFencer fencer = new SshFencer(spec(sshd.target("127.0.0.1"), "user"), CLOCK, seen::add)) {
-            sshd.forceScript(filledIn("echo '$DEAD'"));
+            sshd.forceScript(filledIn("read -r request; echo '$DEAD'"));
             fencer.warmUp();
             fencer.fence(command(1, LIFE));
             SshFinished result = next();
