@@ -194,7 +194,7 @@ class SshFencerTest {
     void ofTwoGoodAddressesOnlyOneIsAsked() throws Exception {
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1", "127.0.0.2"))) {
             sshd.forceScript(
-                    filledIn("read -r request; echo asked >>" + dir.resolve("asked") + "; sleep 0.6; echo '$DEAD'"));
+                    filledIn("echo asked >>" + dir.resolve("asked") + "; read -r request; sleep 0.6; echo '$DEAD'"));
             SshFinished result = fence(sshd.target("127.0.0.1", "127.0.0.2"), LIFE);
             assertThat(result.verdict()).isEqualTo(SshVerdict.CONFIRMED_DEAD);
             assertThat(dir.resolve("asked")).hasContent("asked");
