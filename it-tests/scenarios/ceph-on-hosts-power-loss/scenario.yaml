@@ -14,6 +14,7 @@ steps:
   - power-off: h1
   - await: {not-writing: {vm: v2, on: h2}}
   - await: {suspects: {host: h2, of: h1}, within: 70s}
+  - await: {writing: {vm: v2, on: h2}, within: 70s} # h2 can suspect h1 before Ceph accepts writes again
   - await: {process: {vm: v1, on: h3}, within: 4s}
   - await: {writing: {vm: v1, on: h3}, within: 20s}
   - shell: {on: h3, run: "grep -q 'took the lock of image rbd/v1' /var/log/qf/agent.log"}

@@ -3,6 +3,7 @@ package io.quorumfence.sim.script;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.SelfFenceAction;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** A host dies, and the storage stalls until after its watchdog deadline, as a Ceph on the hosts does. */
 final class LateBeatAttacks {
@@ -19,7 +20,15 @@ final class LateBeatAttacks {
                 new Attack(
                         "late-beat-lives",
                         "a host that is cut off from the network goes on beating while its peers' storage stalls",
-                        LateBeatAttacks::lateBeatOfLivingHost));
+                        LateBeatAttacks::lateBeatOfLivingHost),
+                new Attack(
+                        "stall-after-suspicion",
+                        "the survivors' storage stalls just after one of them suspects a dead host",
+                        () -> stallAfter(stage -> stage.isSuspectedBy(1, 2) || stage.isSuspectedBy(1, 3))),
+                new Attack(
+                        "stall-after-claim",
+                        "the survivors' storage stalls just after one of them has claimed a dead host",
+                        () -> stallAfter(stage -> stage.isClaimed(1))));
     }
 
     private static Stage cell(boolean shells) {
@@ -40,6 +49,17 @@ final class LateBeatAttacks {
         stage.run(STALL_MS);
         stallSurvivors(stage, -1);
         stage.must(stage.await(1_400, () -> stage.isProven(1)), "I7", "the stall has put off the proof of h1");
+        return stage.verdict();
+    }
+
+    private static String stallAfter(Predicate<Stage> step) {
+        Stage stage = cell(true);
+        stage.powerOff(1);
+        stage.must(stage.await(10_000, () -> step.test(stage)), "I7", "the survivors do not begin to fence h1");
+        stallSurvivors(stage, 1);
+        stage.run(STALL_MS);
+        stallSurvivors(stage, -1);
+        stage.must(stage.await(2_000, () -> stage.isProven(1)), "I7", "the stall has put off the proof of h1");
         return stage.verdict();
     }
 
