@@ -472,6 +472,7 @@
         </property>
       </activation>
       <properties>
+        <excludedGroups>extended</excludedGroups>
         <test>
           **/core/**/*Test, **/core/**/*Properties, **/config/*Test, **/model/**/*Test, **/quorum/*Test,
           **/quorum/*Properties, io/quorumfence/record/*Test, **/wire/**/*Test, **/wire/*Properties, **/yaml/*Test,
