@@ -70,8 +70,11 @@ class MemberCommandsTest {
     /** It would take the new host's place for another's, and decide nothing from then on. */
     @Test
     void aHostThatSomeAgentListsAtAnotherPlaceIsNotAdded() {
-        everyAgentLists("h9");
-        rig.cell.agents().get(0).statusEdit = status -> listing(status, "h8", "h9");
+        // h1 must never list h9 in the right place, because the coordinator can poll at any moment.
+        rig.cell.agent("h1").statusEdit = status -> listing(status, "h8", "h9");
+        Waits.until("h1 answers", () -> add("h9") == Exit.REFUSED && qf.err.contains("agent.yaml on h1"));
+        rig.cell.agent("h2").statusEdit = status -> listing(status, "h9");
+        rig.cell.agent("h3").statusEdit = status -> listing(status, "h9");
         Waits.until("listed", () -> {
             qf.err = "";
             return add("h9") == Exit.REFUSED && qf.err.contains("agent.yaml on h1 does not list h9");
