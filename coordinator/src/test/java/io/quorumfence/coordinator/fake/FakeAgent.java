@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
+import io.quorumfence.testkit.Ports;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServer;
@@ -69,7 +70,7 @@ public final class FakeAgent implements AutoCloseable {
     public final Map<String, Function<JsonObject, Optional<JsonObject>>> calls = new ConcurrentHashMap<>();
 
     private volatile @Nullable HttpServer server;
-    private volatile int port;
+    private final int port = Ports.reserve();
 
     FakeAgent(Vertx vertx, FakeCell cell, HostId host, TlsFiles tls) {
         this.vertx = vertx;
@@ -104,7 +105,7 @@ public final class FakeAgent implements AutoCloseable {
         silentSinceNs = System.nanoTime();
     }
 
-    /** Listens on loopback: on the port it had, or on a free one. */
+    /** Listens on loopback, always on the same port. */
     public void listen() {
         HttpServerOptions options = new HttpServerOptions()
                 .setHost("127.0.0.1")
@@ -115,10 +116,8 @@ public final class FakeAgent implements AutoCloseable {
                 .setKeyCertOptions(new PemKeyCertOptions()
                         .addCertPath(tls.certificate().toString())
                         .addKeyPath(tls.key().toString()));
-        HttpServer opened = Waits.on(
+        server = Waits.on(
                 vertx.createHttpServer(options).requestHandler(this::take).listen());
-        server = opened;
-        port = opened.actualPort();
         silentSinceNs = null;
     }
 
@@ -142,6 +141,8 @@ public final class FakeAgent implements AutoCloseable {
         server = null;
         if (open != null) {
             Waits.on(open.close());
+            // The JDK closes the socket at the next select, which can come after Vert.x has reported the close.
+            Waits.until("port " + port + " is free", () -> Ports.isFree(port));
         }
     }
 }

@@ -14,13 +14,12 @@ import io.quorumfence.coordinator.view.Notice.Phase;
 import io.quorumfence.coordinator.view.Notice.Topic;
 import io.quorumfence.receiver.Receiver;
 import io.quorumfence.receiver.ReceiverSection;
+import io.quorumfence.testkit.Ports;
 import io.quorumfence.yaml.Dialect;
 import io.quorumfence.yaml.YamlSection;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -245,10 +244,7 @@ class DeliveryTest {
     @Test
     void chatAndMailPassThroughAProxyThatWantsALogin() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/bin/tinyproxy")), "skipped: tinyproxy-bin is not installed");
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.reserve();
         Path log = home.resolve("proxy.log");
         Path config = Files.writeString(
                 home.resolve("proxy.conf"),

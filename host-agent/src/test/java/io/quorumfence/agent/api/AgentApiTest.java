@@ -21,6 +21,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
+import io.quorumfence.testkit.Ports;
 import io.quorumfence.testkit.RetriedTest;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -362,11 +363,10 @@ class AgentApiTest {
 
     @Test
     void aPortThatIsStillTakenIsServedOnceItIsFree() throws Exception {
-        int taken;
+        int taken = Ports.reserve();
         AgentApi late;
         try (ServerSocket predecessor = new ServerSocket()) {
-            predecessor.bind(new InetSocketAddress("127.0.0.1", 0));
-            taken = predecessor.getLocalPort();
+            predecessor.bind(new InetSocketAddress("127.0.0.1", taken));
             late = bench.deployed(taken);
             assertThat(late.bound().isComplete()).isFalse();
         }

@@ -3,6 +3,7 @@ package io.quorumfence.agent.api;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.testkit.Ports;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -12,8 +13,6 @@ import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.client.HttpResponse;
 import io.vertx.ext.web.client.WebClient;
 import io.vertx.ext.web.client.WebClientOptions;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +52,7 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
         directory = Files.createTempDirectory("qf-api");
         authority = new TestAuthority(directory);
         authority.files("two-names", "CN=coordinator,CN=h2", "two-names");
-        port = freePort();
+        port = Ports.reserve();
         api = deployed(port);
         api.bound().await(60, TimeUnit.SECONDS);
     }
@@ -99,7 +98,7 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
     /** Replaces the API by one that soon stops waiting for the core. */
     void shortenDeadline() throws Exception {
         deadline = Duration.ofMillis(700);
-        port = freePort();
+        port = Ports.reserve();
         api = deployed(port);
         api.bound().await(60, TimeUnit.SECONDS);
     }
@@ -231,12 +230,5 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
 
     private TestAuthority authority() {
         return Objects.requireNonNull(authority);
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress("127.0.0.1", 0));
-            return socket.getLocalPort();
-        }
     }
 }

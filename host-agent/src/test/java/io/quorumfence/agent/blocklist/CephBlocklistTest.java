@@ -10,9 +10,9 @@ import io.quorumfence.agent.blocklist.core.BlocklistCommand;
 import io.quorumfence.agent.blocklist.core.BlocklistInput;
 import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.model.HostId;
+import io.quorumfence.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,10 +50,7 @@ class CephBlocklistTest {
         System.setProperty(
                 "qf.native", Path.of("target/native").toAbsolutePath().toString());
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/ceph-osd")), "skipped: ceph-osd is not installed");
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.reserve();
         Path log = home.resolve("start.log");
         cluster = new ProcessBuilder(
                         "bash", "../it-tests/src/main/lab/ceph.sh", home.toString(), "127.0.0.1", "" + port)

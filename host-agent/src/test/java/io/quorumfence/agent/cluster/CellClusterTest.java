@@ -12,6 +12,7 @@ import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation.LockAnswered;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.Ports;
 import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -86,7 +87,7 @@ class CellClusterTest {
 
     @Test
     void nothingListensButTheMembersPort() throws Exception {
-        int port = ClusterBench.freePort();
+        int port = Ports.reserve();
         CellCluster host = bench.host(new CellId("quiet"), 0x4D, 1, port);
         List<String> before = listening();
 
@@ -134,7 +135,7 @@ class CellClusterTest {
 
     @Test
     void nothingIsJoinedBeforeStartAndAfterClose() throws Exception {
-        CellCluster host = bench.host(new CellId("alone"), 1, 2, ClusterBench.freePort());
+        CellCluster host = bench.host(new CellId("alone"), 1, 2, Ports.reserve());
         assertThat(host.status()).isEqualTo(OFF);
         assertThat(host.locks()).isEmpty();
         host.start();
@@ -146,7 +147,7 @@ class CellClusterTest {
 
     @Test
     void aPortThatIsStillTakenIsJoinedOnOnceItIsFree() throws Exception {
-        int port = ClusterBench.freePort();
+        int port = Ports.reserve();
         CellCluster host = bench.host(new CellId("late"), 1, 1, port);
         try (ServerSocket predecessor = new ServerSocket()) {
             predecessor.bind(new InetSocketAddress("127.0.0.1", port));

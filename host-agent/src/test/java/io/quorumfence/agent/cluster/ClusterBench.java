@@ -6,9 +6,8 @@ import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.testkit.Ports;
 import io.vertx.core.Vertx;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,7 +58,7 @@ final class ClusterBench implements AfterEachCallback {
 
     /** Begins to join with hosts 1 to {@code n} and waits until they see each other. */
     List<CellCluster> joined(int n) throws Exception {
-        int port = freePort();
+        int port = Ports.reserve();
         CellId cell = new CellId("test-" + UUID.randomUUID());
         List<CellCluster> hosts = IntStream.rangeClosed(1, n)
                 .mapToObj(i -> host(cell, i, n, port))
@@ -105,13 +104,6 @@ final class ClusterBench implements AfterEachCallback {
                 throw new AssertionError("not reached within " + WAIT_MS + " ms");
             }
             TimeUnit.MILLISECONDS.sleep(20);
-        }
-    }
-
-    static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress("127.0.0.1", 0));
-            return socket.getLocalPort();
         }
     }
 }

@@ -16,6 +16,7 @@ import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.testkit.Nightly;
+import io.quorumfence.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -71,7 +72,7 @@ class ClusterTlsTest {
 
     @BeforeEach
     void listen() throws Exception {
-        port = ClusterBench.freePort();
+        port = Ports.reserve();
         appender.start();
         root.addAppender(appender);
     }

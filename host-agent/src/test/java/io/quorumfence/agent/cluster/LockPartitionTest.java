@@ -9,6 +9,7 @@ import com.hazelcast.spi.MemberAddressProvider;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.testkit.Nightly;
+import io.quorumfence.testkit.Ports;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ class LockPartitionTest {
 
     @BeforeEach
     void join() throws Exception {
-        int port = ClusterBench.freePort();
+        int port = Ports.reserve();
         CellId cell = new CellId("test-" + UUID.randomUUID());
         List<String> entrances = List.of("127.0.1.1", "127.0.1.2");
         for (int i = 0; i < 2; i++) {

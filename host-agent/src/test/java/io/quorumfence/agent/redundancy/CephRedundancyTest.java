@@ -7,9 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.model.Redundancy;
 import io.quorumfence.testkit.Nightly;
+import io.quorumfence.testkit.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,18 +125,8 @@ class CephRedundancyTest {
     private void startCeph() throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/ceph-mgr")), "skipped: ceph-mgr is not installed");
         Path script = Path.of("src/test/resources/ceph/three-hosts.sh").toAbsolutePath();
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        ProcessBuilder builder;
-        try (ServerSocket one = new ServerSocket(0, 1, loopback);
-                ServerSocket two = new ServerSocket(0, 1, loopback);
-                ServerSocket three = new ServerSocket(0, 1, loopback)) {
-            builder = new ProcessBuilder(
-                    "bash",
-                    script.toString(),
-                    "" + one.getLocalPort(),
-                    "" + two.getLocalPort(),
-                    "" + three.getLocalPort());
-        }
+        ProcessBuilder builder = new ProcessBuilder(
+                "bash", script.toString(), "" + Ports.reserve(), "" + Ports.reserve(), "" + Ports.reserve());
         Path log = home.resolve("start.log");
         cluster = builder.directory(home.toFile())
                 .redirectErrorStream(true)

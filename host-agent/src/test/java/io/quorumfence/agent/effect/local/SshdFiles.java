@@ -1,8 +1,7 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.testkit.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,10 +20,7 @@ public final class SshdFiles {
      */
     public static int write(Path directory, List<String> addresses, String rootLogin)
             throws IOException, InterruptedException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.reserve();
         key(directory.resolve("host"));
         key(directory.resolve("user"));
         List<String> config = new ArrayList<>();

@@ -17,10 +17,9 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.testkit.EventLoopGuard;
+import io.quorumfence.testkit.Ports;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -89,7 +88,7 @@ class LoopStaysFreeTest {
 
     private static void callsOf(Vertx vertx) throws Exception {
         TestAuthority authority = new TestAuthority(directory);
-        int port = freePort();
+        int port = Ports.reserve();
         ApiSettings settings = new ApiSettings(H2, Set.of(H1, H2), List.of("127.0.0.2"), port, authority.host("h2"));
         AgentApi[] api = new AgentApi[1];
         api[0] = new AgentApi(
@@ -111,13 +110,6 @@ class LoopStaysFreeTest {
         }
         for (int i = 0; i < CALLS; i++) {
             assertThat(inbox.poll(20, TimeUnit.SECONDS)).isInstanceOf(PeerObservation.OpinionGiven.class);
-        }
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress("127.0.0.2", 0));
-            return socket.getLocalPort();
         }
     }
 }

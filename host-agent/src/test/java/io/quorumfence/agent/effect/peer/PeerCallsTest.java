@@ -28,6 +28,7 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.testkit.Ports;
 import io.quorumfence.testkit.RetriedTest;
 import io.quorumfence.wire.api.PeerMessages;
 import io.vertx.core.Handler;
@@ -36,7 +37,6 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,10 +82,7 @@ class PeerCallsTest {
     void open() throws Exception {
         vertx = Vertx.vertx();
         authority = new TestAuthority(Objects.requireNonNull(directory));
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(MANAGEMENT, 0));
-            port = socket.getLocalPort();
-        }
+        port = Ports.reserve();
     }
 
     /** Bounded: a handshake with a server that is silent can hold Vert.x's own closing up for half a minute. */

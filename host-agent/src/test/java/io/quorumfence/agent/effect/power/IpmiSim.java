@@ -1,9 +1,8 @@
 package io.quorumfence.agent.effect.power;
 
 import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.testkit.Ports;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,10 +28,7 @@ final class IpmiSim implements AutoCloseable {
     }
 
     static IpmiSim start(Path directory) throws IOException {
-        int port;
-        try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.reserve();
         Path chassis = directory.resolve("chassis");
         Files.writeString(
                 chassis,

@@ -20,6 +20,7 @@ import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.command.LocalCommand.FenceBySsh;
 import io.quorumfence.model.observation.EffectObservation.SshFinished;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.Ports;
 import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -141,10 +142,7 @@ class SshFencerTest {
     void aClosedPortIsAmbiguousForATcpStackAnswered() throws Exception {
         SshdFiles.key(dir.resolve("host"));
         SshdFiles.key(dir.resolve("user"));
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.reserve();
         SshFinished result = fence(new SshTarget(List.of("127.0.0.1"), port, "root", publicKey("host")), LIFE);
         assertThat(result.verdict()).isEqualTo(SshVerdict.AMBIGUOUS);
         assertThat(result.evidence()).contains("127.0.0.1 refused");

@@ -2,11 +2,9 @@ package io.quorumfence.agent.effect.storage;
 
 import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.testkit.Ports;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,23 +21,11 @@ import java.util.stream.IntStream;
 final class EtcdCluster implements AutoCloseable {
     static final int MEMBERS = 3;
 
-    private final List<Integer> ports = freePorts(3 * MEMBERS);
+    private final List<Integer> ports =
+            IntStream.generate(Ports::reserve).limit(3L * MEMBERS).boxed().toList();
     private final List<Process> members = new ArrayList<>();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-    static List<Integer> freePorts(int count) {
-        if (count == 0) {
-            return new ArrayList<>();
-        }
-        try (ServerSocket held = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            List<Integer> ports = freePorts(count - 1);
-            ports.add(held.getLocalPort());
-            return ports;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
 
     void start(Path home, TlsFiles server) throws IOException {
         String all = IntStream.range(0, MEMBERS)

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.config.RemoteStorage;
 import io.quorumfence.model.HostId;
+import io.quorumfence.testkit.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ class RadosStorageTest implements StorageContract {
                         "../it-tests/src/main/lab/ceph.sh",
                         home.toString(),
                         "127.0.0.1",
-                        EtcdCluster.freePorts(1).get(0).toString())
+                        Integer.toString(Ports.reserve()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

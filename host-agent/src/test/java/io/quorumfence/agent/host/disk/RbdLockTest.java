@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.agent.vmdisk.core.DiskSource;
 import io.quorumfence.testkit.Nightly;
+import io.quorumfence.testkit.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,10 +122,7 @@ class RbdLockTest {
 
     private void startCeph() throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/ceph-osd")), "skipped: ceph-osd is not installed");
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.reserve();
         Path disk = Files.createFile(home.resolve("a.raw"));
         ProcessBuilder builder = new ProcessBuilder(
                 "bash", "../it-tests/src/main/lab/ceph.sh", home.toString(), "127.0.0.1", "" + port, disk.toString());

@@ -17,6 +17,7 @@ import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
+import io.quorumfence.testkit.Ports;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.net.DatagramPacket;
@@ -53,9 +54,7 @@ class PeerDatagramsTest {
     @BeforeEach
     void pickPort(Vertx opened) throws Exception {
         vertx = opened;
-        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
-            port = socket.getLocalPort();
-        }
+        port = Ports.reserve();
     }
 
     @Test
