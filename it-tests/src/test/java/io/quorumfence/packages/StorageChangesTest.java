@@ -89,17 +89,26 @@ class StorageChangesTest {
         third.define("vm4");
         assertThat(third.run("! virsh start vm4")).contains("Hook");
         assertThat(first.run(APPLY)).contains("restart the agent on kvm3").doesNotContain("the agent on kvm1");
-        cell.awaitHealthy();
+        awaitOnlyTheAlertAboutEtcd();
         assertThat(cell.qemuPids()).isEqualTo(vms);
 
         third.run("virsh start vm4");
         first.await("qf vm list --all | grep 'kvm3.*vm4.*running'");
-        cell.awaitHealthy();
+        awaitOnlyTheAlertAboutEtcd();
         first.fault("quorum2", "hang");
         second.fault("quorum2", "hang");
         third.powerOff();
         awaitFailover("vm4");
         assertThat(cell.qemuPids()).hasSize(4).containsAllEntriesOf(vms);
+    }
+
+    /** etcd's only member runs on kvm2. The two other storages are a majority, so the cell can still lose any host. */
+    private static void awaitOnlyTheAlertAboutEtcd() {
+        cell.host(1).await("""
+                qf status | tee /tmp/status
+                grep -q 'All 3 hosts are up' /tmp/status &&
+                [ "$(grep -o '[[][a-z-]*]$' /tmp/status)" = '[storage-needs-host]' ] &&
+                grep -q 'The cell survives' /tmp/status""");
     }
 
     private static void awaitFailover(String vm) {

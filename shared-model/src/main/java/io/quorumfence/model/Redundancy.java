@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param resync null unless the storage is restoring copies
  * @param node this host's name in the storage; empty unless peers name it in {@code needs}
  * @param needs the nodes without which the storage would stop on this host, which they cannot always see themselves
+ * @param quorumStorage the id of the quorum storage that it holds; null if it can hold VM disks too
  */
 public record Redundancy(
         String storage,
@@ -20,13 +21,30 @@ public record Redundancy(
         String why,
         @Nullable Resync resync,
         String node,
-        List<String> needs) {
+        List<String> needs,
+        @Nullable String quorumStorage) {
 
     /** @param unit MiB or objects */
     public record Resync(long left, String unit) {}
 
     public Redundancy {
         needs = List.copyOf(needs);
+    }
+
+    /** Of a storage that can hold VM disks. */
+    public Redundancy(
+            String storage,
+            @Nullable Integer spare,
+            String why,
+            @Nullable Resync resync,
+            String node,
+            List<String> needs) {
+        this(storage, spare, why, resync, node, needs, null);
+    }
+
+    /** The same answer, for a storage that holds this quorum storage and no VM disks. */
+    public Redundancy holdingOnly(StorageId id) {
+        return new Redundancy(storage, spare, why, resync, node, needs, id.value());
     }
 
     public static Redundancy unknown(String storage, String why) {

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core;
 
+import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.StorageAnswer;
 import io.quorumfence.model.HostId;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the loss of a host would do to the storages that run on the hosts, by the agents' latest reports. A host that
@@ -125,11 +127,33 @@ public final class StorageOutlook {
         return alerts;
     }
 
-    /** Empty if every storage would outlast all its hosts in this cell, as one that mostly runs elsewhere. */
+    /** Empty if every storage that failover needs would outlast all its hosts in this cell. */
     Optional<Limit> limit() {
         return byStorage.values().stream()
+                .filter(this::isNeededForFailover)
                 .flatMap(reports -> limit(reports).stream())
                 .min(Comparator.comparingInt(Limit::hosts));
+    }
+
+    /** False if the storage holds no VM disks, and every host has a majority of the quorum storages without it. */
+    private boolean isNeededForFailover(List<Report> reports) {
+        List<String> ids = reports.stream()
+                .flatMap(report -> Stream.ofNullable(report.own().quorumStorage()))
+                .toList();
+        return ids.size() < reports.size()
+                || view.hosts().stream()
+                        .flatMap(host -> view.recent(host).stream())
+                        .anyMatch(status -> !hasMajorityWithout(status, ids));
+    }
+
+    /** A lane that hangs reports no error, so the agent's alert about a lost storage counts too. */
+    private static boolean hasMajorityWithout(AgentStatus status, List<String> ids) {
+        long others = status.storages().stream()
+                .filter(lane -> StorageRound.works(lane) && !ids.contains(lane.id()))
+                .count();
+        return others > status.storages().size() / 2
+                && status.hasStorageMajority()
+                && status.alerts().stream().noneMatch(alert -> AlertCode.STORAGE_LOST.is(alert.code()));
     }
 
     private static Optional<Limit> limit(List<Report> reports) {

@@ -54,9 +54,13 @@ public record StorageRound(long ms, long seenNs) {
         return working(status).sorted().skip(status.storages().size() / 2).findFirst();
     }
 
+    static boolean works(AgentStatus.StorageLane lane) {
+        return !lane.state().equals("shut") && lane.detail().isEmpty();
+    }
+
     private static LongStream working(AgentStatus status) {
         return status.storages().stream()
-                .filter(lane -> !lane.state().equals("shut") && lane.detail().isEmpty())
+                .filter(StorageRound::works)
                 .mapToLong(lane -> Objects.requireNonNullElse(lane.lastLatencyMs(), 0L));
     }
 }

@@ -2,10 +2,15 @@ package io.quorumfence.coordinator.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.AgentStatus.StorageLane;
 import io.quorumfence.coordinator.view.StorageAnswer;
 import io.quorumfence.model.Redundancy;
+import io.quorumfence.model.StorageId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the status says of storage that runs on the hosts. */
 class StorageOutlookTest {
@@ -64,6 +69,41 @@ class StorageOutlookTest {
         assertThat(CellHealth.of(view()).problems())
                 .containsExactly(
                         "It is not known whether Ceph can do without h1: install ceph-common. [storage-unchecked]");
+    }
+
+    @Test
+    void anEtcdBesideAMajorityOfOtherStoragesRaisesItsAlertButSetsNoLimit() {
+        runEtcdOnH2AsTheThirdStorage();
+
+        assertThat(FailoverOutlook.of(view()).survives()).isEqualTo(2);
+        assertThat(CellHealth.of(view()).problems()).singleElement().asString().contains("storage-needs-host");
+    }
+
+    @Test
+    void anEtcdSetsALimitWhileAnotherStorageFails() {
+        runEtcdOnH2AsTheThirdStorage();
+        bench.h1.storages = List.of(new StorageLane("s1", "failed", 100L, 2L, "EIO"), working("s2"), working("s3"));
+
+        assertThat(FailoverOutlook.of(view()).limit()).isEqualTo("etcd would stop without h2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"storage-lost", "storage-majority-lost"})
+    void anEtcdSetsALimitWhileOtherStoragesHang(String alert) {
+        runEtcdOnH2AsTheThirdStorage();
+        bench.h1.alerts.add(new AgentStatus.Alert(alert, "no answer", 0));
+
+        assertThat(FailoverOutlook.of(view()).limit()).isEqualTo("etcd would stop without h2");
+    }
+
+    private void runEtcdOnH2AsTheThirdStorage() {
+        bench.hosts.values().forEach(host -> host.storages = List.of(working("s1"), working("s2"), working("s3")));
+        bench.h2.redundancy =
+                List.of(Redundancy.of("etcd", 0, "it has one member", null).holdingOnly(new StorageId("s3")));
+    }
+
+    private static StorageLane working(String id) {
+        return new StorageLane(id, "ok", 100L, 2L, "");
     }
 
     private CellView view() {

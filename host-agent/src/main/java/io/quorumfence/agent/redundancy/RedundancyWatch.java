@@ -57,7 +57,10 @@ public final class RedundancyWatch {
         config.cell().storages().forEach(spec -> {
             if (spec.remote().orElse(null) instanceof RemoteStorage.Etcd remote) {
                 EtcdRedundancy etcd = new EtcdRedundancy(remote);
-                all.add(new HostedStorage(EtcdRedundancy.NAME, etcd::isHere, etcd::ask));
+                all.add(new HostedStorage(
+                        EtcdRedundancy.NAME,
+                        etcd::isHere,
+                        () -> etcd.ask().map(answer -> answer.holdingOnly(spec.id()))));
             }
         });
         return all;
