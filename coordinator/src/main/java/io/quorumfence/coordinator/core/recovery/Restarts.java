@@ -110,10 +110,14 @@ final class Restarts {
                         attempt.noteFailures(entry, pass.nowNs);
                         if (!pass.outlooks.containsKey(entry.vm())) {
                             demand(pass, entry, attempt).ifPresent(demands::add);
+                        } else if (hasUnusablePermit(pass, entry)) {
+                            demands.add(wanted(pass, entry, attempt));
                         }
                     });
         }
         Map<VmId, HostId> destinations = pass.placer.place(demands);
+        // A VM that already has an outlook must wait. It is placed only so that no other VM takes its room.
+        demands.removeIf(demand -> pass.outlooks.containsKey(demand.vm()));
         demands.forEach(
                 demand -> pass.show(request(pass, demand.entry(), Optional.ofNullable(destinations.get(demand.vm())))));
         before.values().forEach(attempt -> attempt.cancel(pass));
@@ -146,31 +150,41 @@ final class Restarts {
         return permits;
     }
 
-    /** Empty for a VM that is not placed yet, whose outlook then says why. */
-    private Optional<Demand> demand(Pass pass, VmEntry entry, Attempt attempt) {
-        Demand demand = Optional.ofNullable(pass.requested.get(entry.vm()))
+    /** Whether its open permit names a host that takes no VMs, such as the drained host on which it has just ended. */
+    private static boolean hasUnusablePermit(Pass pass, VmEntry entry) {
+        return Optional.ofNullable(pass.outlooks.get(entry.vm()))
+                .filter(shown -> shown.phase() == Phase.STARTING)
+                .map(VmOutlook::destination)
+                .filter(host -> !pass.placer.available().contains(host))
+                .isPresent();
+    }
+
+    private static Demand wanted(Pass pass, VmEntry entry, Attempt attempt) {
+        return Optional.ofNullable(pass.requested.get(entry.vm()))
                 .map(RequestedStart::demand)
                 .orElseGet(() -> Demand.start(entry))
                 .refusedBy(attempt.refusals);
+    }
+
+    /** Gives a VM that must wait its outlook. Empty if it waits for its own host, where its room is then reserved. */
+    private Optional<Demand> demand(Pass pass, VmEntry entry, Attempt attempt) {
+        Demand demand = wanted(pass, entry, attempt);
         Optional<HostId> pending = attempt.pendingDestination()
                 .filter(host ->
                         pass.placer.objection(entry, VmFailure.Kind.START, host).isEmpty())
                 .filter(host -> pass.facts.isDown(entry) || !hasBetter(pass, demand, host));
         Optional<VmOutlook> paused = pause(pass, entry);
-        if (paused.isEmpty()
-                && pending.isEmpty()
-                && isOwnHostBooting(pass, entry)
-                && attempt.waitsForOwnHost(pass.nowNs)) {
+        if (paused.isPresent()) {
+            attempt.cancel(pass);
+            pass.show(paused.get());
+        } else if (pending.isEmpty() && isOwnHostBooting(pass, entry) && attempt.waitsForOwnHost(pass.nowNs)) {
             pass.placer.cell.reserve(entry, VmFailure.Kind.START, entry.at().host());
-            paused = Optional.of(outlook(
+            attempt.cancel(pass);
+            pass.show(outlook(
                     entry,
                     Phase.WAITING,
                     RecoveryRefusal.HOST_BOOTING.code(),
                     "its own host has booted and is not ready yet"));
-        }
-        if (paused.isPresent()) {
-            attempt.cancel(pass);
-            pass.show(paused.get());
             return Optional.empty();
         }
         return Optional.of(demand.keeping(pending));
