@@ -6,6 +6,7 @@ vms: [{name: v1, on: h1}, {name: v2, on: h1}]
 steps:
   - dirty-memory: {vm: [v1, v2], mib: 32, mib-per-second: 100}
   - await-recovery: {vm: [v1, v2], is: running}
+  - shell: {on: h1, run: virsh qemu-monitor-command v1 --hmp info memory_size_summary, mentions: ["134225920"]} # 128 MiB and 8 KiB
   - cut: {host: all, planes: storage}
   - await: {alert: {host: all, code: network-lost}, within: 90s}
   - wait: 3s

@@ -177,9 +177,10 @@ public final class Lab implements Ground {
         }
         String guest = !plan.recovery().isEmpty() ? VmFiles.portable(vm, uuid) : VmFiles.domain(vm, uuid, host);
         String domain = isIdle(vm) ? VmFiles.idle(vm, uuid) : guest;
-        return plan.has(LabPlan.Option.RBD_DISKS)
-                ? VmFiles.onRbd(domain, vm, plan.has(LabPlan.Option.RBD_LOCKS))
-                : domain;
+        if (plan.has(LabPlan.Option.RBD_DISKS)) {
+            return VmFiles.onRbd(domain, vm, plan.has(LabPlan.Option.RBD_LOCKS));
+        }
+        return plan.has(LabPlan.Option.BUSY_GUESTS) && !isIdle(vm) ? VmFiles.withUnalignedMemory(domain) : domain;
     }
 
     /**

@@ -68,7 +68,9 @@ public record LabPlan(
         /** With {@link #RBD_DISKS}: images have the exclusive lock, and qemu logs in with a secret of libvirt. */
         RBD_LOCKS,
         /** Ceph's monitors and OSDs run on the first three hosts. */
-        CEPH_ON_HOSTS
+        CEPH_ON_HOSTS,
+        /** Guests rewrite their memory, which must survive a migration. Has no effect on RBD or NFS disks. */
+        BUSY_GUESTS
     }
 
     /** Every VM has the UUID that the lab gives it. */

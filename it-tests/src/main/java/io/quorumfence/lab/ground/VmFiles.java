@@ -61,6 +61,20 @@ public final class VmFiles {
                 </devices>""");
     }
 
+    /**
+     * Gives a guest 8 KiB more than its 128 MiB. Without KVM, qemu 7.2 can miss a guest's writes during a migration if
+     * the memory is a multiple of 64 pages. libvirt rounds every size to a MiB, so the size goes straight to qemu.
+     */
+    static String withUnalignedMemory(String domain) {
+        return domain.replace("</domain>", """
+                <commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>
+                  <arg value='-object'/><arg value='memory-backend-ram,id=unaligned,size=131080k'/>
+                  <arg value='-machine'/><arg value='memory-backend=unaligned'/>
+                  <arg value='-m'/><arg value='131080k'/>
+                </commandline>
+                </domain>""");
+    }
+
     /** A VM without a guest, whose qemu takes its image lock. */
     static String locking(String vm, String uuid) {
         return idle(vm, uuid).replace("<shareable/>", "");

@@ -132,6 +132,10 @@ final class ScenarioReader {
             }
             options.add(LabPlan.Option.CEPH_ON_HOSTS);
         }
+        if (scenario.need("steps").items().stream()
+                .anyMatch(step -> step.plain() instanceof Map<?, ?> keys && keys.containsKey("dirty-memory"))) {
+            options.add(LabPlan.Option.BUSY_GUESTS);
+        }
         List<String> versions = new ArrayList<>(List.of("current", "released", "latest-release"));
         versions.addAll(new TreeSet<>(LabPlan.RELEASES.keySet()));
         String version = scenario.oneOf("version", versions, "current");
