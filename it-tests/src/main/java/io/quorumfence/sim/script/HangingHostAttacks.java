@@ -32,6 +32,9 @@ final class HangingHostAttacks {
     /** Until the reads count as hung, then {@link #LOST}, then the proof. */
     private static final long RESET_MS = 45_000 + PROOF_MS;
 
+    /** A host that is back before the proof restarts its VMs itself, and these scripts are about the proof. */
+    private static final long BOOT_MS = 20_000;
+
     private HangingHostAttacks() {}
 
     static List<Attack> all() {
@@ -109,6 +112,7 @@ final class HangingHostAttacks {
 
     private static Attack alerting(String name, String what, int hosts, Consumer<InstalledCell> script) {
         return InstalledCell.attack(name, what, hosts, cell -> {
+            cell.stage.cell.bootFloorNs = BOOT_MS * SimCell.MILLI;
             cell.stage.cell.disks.turnOn(Optional.of(LOST));
             script.accept(cell);
         });

@@ -195,6 +195,7 @@ final class MoveAttacks {
         boolean proven = stage.await(60_000, () -> stage.isProven(1) && stage.isProven(2));
         stage.must(proven, "I7", "not both are proven");
         stage.must(open(stage) == 1, "RULE13", "the record still tells of " + open(stage) + " hosts");
+        stage.run(1_000); // h3 learns of the proofs
         stage.must(
                 isGranted(stage, 1) || isGranted(stage, 2),
                 "I7",

@@ -94,6 +94,7 @@ final class PowerAttacks {
         Stage stage = stage(4, REBOOT).vmOn(3);
         stage.cell.bootFloorNs = 300 * SimCell.MILLI;
         stage.isolate(3, 1);
+        stage.h(3).agent.pause(12_000 * SimCell.MILLI, 0); // otherwise it may reboot before any peer intends an off
         SimHost holder = intended(stage);
         holder.agent.pause(40_000 * SimCell.MILLI, 0);
         stage.cell.hosts().forEach(host -> stage.cell.power.silent.add(host.id)); // what was begun goes on

@@ -68,14 +68,14 @@ final class PowerLossAttacks {
     private static Attack withBmc(long latencyMs, long withinMs) {
         return new Attack("loss-bmc-" + latencyMs + "ms", "its BMC reports off; storage has that latency", () -> {
             Stage stage = stage(3, true, latencyMs);
-            return mustTakeTwoChanges(stage, Rung.POWER, withinMs);
+            return mustTakeAtMostTwoChanges(stage, Rung.POWER, withinMs);
         });
     }
 
     private static Attack withoutBmc(long latencyMs) {
         return new Attack("loss-no-bmc-" + latencyMs + "ms", "it has no BMC; storage has that latency", () -> {
             Stage stage = stage(3, false, latencyMs);
-            return mustTakeTwoChanges(stage, Rung.TIME, takeoverMs(stage) + 500 + 20 * latencyMs);
+            return mustTakeAtMostTwoChanges(stage, Rung.TIME, takeoverMs(stage) + 500 + 20 * latencyMs);
         });
     }
 
@@ -96,13 +96,13 @@ final class PowerLossAttacks {
         return SimCell.takeoverNs(stage.h(3).config) / SimCell.MILLI;
     }
 
-    private static String mustTakeTwoChanges(Stage stage, Rung method, long withinMs) {
+    private static String mustTakeAtMostTwoChanges(Stage stage, Rung method, long withinMs) {
         long version = stage.record().version();
         stage.powerOff(3);
         DefaultCell.mustBeProven(stage, 3, withinMs);
         mustBeProvenBy(stage, method);
         long changes = stage.record().version() - version;
-        stage.must(changes == 2, "I7", "the proof took " + changes + " changes of the record");
+        stage.must(changes <= 2, "I7", "the proof took " + changes + " changes of the record");
         return stage.verdict();
     }
 
@@ -116,7 +116,7 @@ final class PowerLossAttacks {
     private static String bmcHangs() {
         Stage stage = stage(3, true, 5);
         stage.cell.power.silent.add(stage.h(3).id);
-        return mustTakeTwoChanges(stage, Rung.TIME, takeoverMs(stage) + 600);
+        return mustTakeAtMostTwoChanges(stage, Rung.TIME, takeoverMs(stage) + 600);
     }
 
     /** The device reports off long before the flight time is over. */

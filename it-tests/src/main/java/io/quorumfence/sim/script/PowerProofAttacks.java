@@ -66,7 +66,7 @@ final class PowerProofAttacks {
         stage.powerOff(1);
         DefaultCell.mustBeProven(stage, 1, 9_000);
         stage.must(stage.record().version() == version + 1, "I7", "claim and proof took more than one change");
-        cell.mustMove(1, 5_000);
+        cell.mustMove(1, 6_000); // the destination may first have to finish its own attempt to claim h1
     }
 
     private static void agentAway(InstalledCell cell) {

@@ -118,7 +118,11 @@ final class SwitchOnAttacks {
         Stage stage = cell.stage;
         stage.isolate(1, 1);
         stage.must(stage.await(15_000, () -> !cell.h(1).powered), "SCRIPT", "h1 is not switched off");
-        new SimOperators(stage.cell).confirmDead(cell.h(1), false, true);
+        // A heartbeat that lands after the off makes the agents refuse, so the operator tries again.
+        for (int tries = 0; tries < 20 && !stage.isProven(1); tries++) {
+            new SimOperators(stage.cell).confirmDead(cell.h(1), false, true);
+            cell.run(500);
+        }
         mustStayOff(cell, 0);
     }
 
