@@ -153,7 +153,8 @@ final class PowerProofAttacks {
 
     private static void lateOff(InstalledCell cell) {
         Stage stage = cell.stage;
-        stage.cell.power.stallNs = 8_000 * SimCell.MILLI;
+        long stallMs = 7_000; // shorter than the deadline of the call
+        stage.cell.power.stallNs = stallMs * SimCell.MILLI;
         SimHost holder = stage.cell.host(intent(cell).claimer());
         cell.run(200);
         holder.agent.stop();
@@ -163,7 +164,7 @@ final class PowerProofAttacks {
         cell.mustMove(1, 10_000);
         stage.cell.bootFloorNs = 300 * SimCell.MILLI;
         cell.h(1).powerOn();
-        long latestMs = 8_000 + holder.config.ladder().powerFlight().toMillis();
+        long latestMs = stallMs + holder.config.ladder().powerFlight().toMillis();
         stage.must(stage.await(latestMs, () -> stage.cell.power.cuts == 1), "SCRIPT", "the off does not land late");
         stage.must(stage.record().isBarred(cell.h(1).id), "BARRIER", "h1 could start VMs before the off landed");
     }

@@ -18,7 +18,9 @@ final class SwitchOnAttacks {
                 attack("switched-off", "h1 is cut off, later h2 loses its feed", 2, SwitchOnAttacks::switchedOff),
                 attack("power-cycle", "h1 is off for 2.5 s, and is fenced as it boots", 3, cell -> {
                     cell.stage.powerOff(1);
+                    cell.stage.cell.power.unroutable.add(cell.h(1).id); // a BMC that reported off would be the proof
                     cell.run(2_500);
+                    cell.stage.cell.power.unroutable.clear();
                     cell.h(1).powerOn();
                     mustReturn(cell);
                 }),
