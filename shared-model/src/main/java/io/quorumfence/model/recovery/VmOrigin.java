@@ -65,13 +65,28 @@ public record VmOrigin(VmId vm, long revision, VmEntry.Location from, HostId to,
     }
 
     /**
-     * After recovery has begun to move this run.
+     * Whether the only home is one that an owner or a balance has {@link #assigned}, so that the VM may never have run
+     * there. In every other origin, the last home is the host of {@link #from}.
+     */
+    public boolean isAssigned() {
+        return homes.size() == 1 && !homes.get(0).host().equals(from.host());
+    }
+
+    /**
+     * After recovery has begun to move this run. An assignment lasts while its own migration is tried, and ends when
+     * recovery takes the VM elsewhere or its host goes into maintenance.
      *
      * @param newestRun the stamp of the VM's newest run, which orders the changes of hosts that missed each other's
      */
     public VmOrigin moved(VmEntry entry, HostId destination, Cause cause, long newestRun) {
         List<Home> next = new ArrayList<>(awayFrom(entry));
-        next.add(new Home(entry.at().host(), cause));
+        Home left = new Home(entry.at().host(), cause);
+        boolean stays = destination.equals(left.host()) && cause != Cause.MAINTENANCE;
+        if (next.isEmpty() || !isAssigned()) {
+            next.add(left);
+        } else if (!stays && !destination.equals(next.get(0).host())) {
+            next = List.of(left);
+        }
         return new VmOrigin(vm, Math.max(revision, newestRun) + MOVE_STEP, entry.at(), destination, next);
     }
 

@@ -172,10 +172,9 @@ final class Returns {
                         .map(why -> worded(entry, home.host(), why)));
     }
 
-    /** Whether the move was asked for with {@code qf vm migrate}: recovery has not moved this run, or tried to. */
+    /** Whether the move was asked for with {@code qf vm migrate} or a balance, and is no return. */
     private static boolean isOwnersChoice(Pass pass, VmEntry entry) {
-        VmOrigin origin = pass.catalog.origin(entry);
-        return origin.from().equals(entry.at()) && origin.homes().size() == 1;
+        return pass.catalog.origin(entry).isAssigned();
     }
 
     /** Why no migration of the VM should begin that could as well wait. */
