@@ -32,7 +32,7 @@ final class HangingHostAttacks {
     /** Until the reads count as hung, then {@link #LOST}, then the proof. */
     private static final long RESET_MS = 45_000 + PROOF_MS;
 
-    /** A host that is back before the proof restarts its VMs itself, and these scripts are about the proof. */
+    /** The boot after an operator's order. A host that was back before the proof would restart its VMs itself. */
     private static final long BOOT_MS = 20_000;
 
     private HangingHostAttacks() {}
@@ -112,7 +112,6 @@ final class HangingHostAttacks {
 
     private static Attack alerting(String name, String what, int hosts, Consumer<InstalledCell> script) {
         return InstalledCell.attack(name, what, hosts, cell -> {
-            cell.stage.cell.bootFloorNs = BOOT_MS * SimCell.MILLI;
             cell.stage.cell.disks.turnOn(Optional.of(LOST));
             script.accept(cell);
         });
@@ -135,6 +134,7 @@ final class HangingHostAttacks {
     }
 
     private static void mustAnswer(InstalledCell cell, int host, String wanted) {
+        cell.stage.cell.bootFloorNs = BOOT_MS * SimCell.MILLI;
         List<String> answers = new ArrayList<>();
         new SimOperators(cell.stage.cell).fence(cell.recovery.coordinator, cell.h(host), answers::add);
         cell.run(2_000);
