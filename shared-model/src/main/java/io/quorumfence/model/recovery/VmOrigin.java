@@ -68,7 +68,7 @@ public record VmOrigin(VmId vm, long revision, VmEntry.Location from, HostId to,
      * Whether the only home is one that an owner or a balance has {@link #assigned}, so that the VM may never have run
      * there. In every other origin, the last home is the host of {@link #from}.
      */
-    public boolean isAssigned() {
+    public boolean hasAssignedHome() {
         return homes.size() == 1 && !homes.get(0).host().equals(from.host());
     }
 
@@ -82,7 +82,7 @@ public record VmOrigin(VmId vm, long revision, VmEntry.Location from, HostId to,
         List<Home> next = new ArrayList<>(awayFrom(entry));
         Home left = new Home(entry.at().host(), cause);
         boolean stays = destination.equals(left.host()) && cause != Cause.MAINTENANCE;
-        if (next.isEmpty() || !isAssigned()) {
+        if (next.isEmpty() || !hasAssignedHome()) {
             next.add(left);
         } else if (!stays && !destination.equals(next.get(0).host())) {
             next = List.of(left);

@@ -174,7 +174,7 @@ final class Returns {
 
     /** Whether the move was asked for with {@code qf vm migrate} or a balance, and is no return. */
     private static boolean isOwnersChoice(Pass pass, VmEntry entry) {
-        return pass.catalog.origin(entry).isAssigned();
+        return pass.catalog.origin(entry).hasAssignedHome();
     }
 
     /** Why no migration of the VM should begin that could as well wait. */
