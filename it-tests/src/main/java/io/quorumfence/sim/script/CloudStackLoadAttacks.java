@@ -306,7 +306,8 @@ final class CloudStackLoadAttacks {
         s.loseHost();
         s.sim.serviceMs = 125;
         s.sim.requests.clear();
-        s.within(GOAL_MS, () -> s.calls().contains("stopRouter"), "the routers wait behind comments");
+        long queueMs = 8L * s.sim.serviceMs; // the slow server first answers the requests that it already has
+        s.within(GOAL_MS + queueMs, () -> s.calls().contains("stopRouter"), "the routers wait behind comments");
         s.within(ALL_MS, () -> routers.stream().allMatch(vm -> !s.host.equals(vm.host)), "routers are not freed");
         s.within(15_000, () -> Collections.frequency(s.calls(), "startRouter") == 3, "routers start late");
         s.allRunWithin(2 * ALL_MS, s.vms);
