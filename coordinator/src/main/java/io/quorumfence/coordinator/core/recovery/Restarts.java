@@ -115,12 +115,18 @@ final class Restarts {
                         }
                     });
         }
-        Map<VmId, HostId> destinations = pass.placer.place(demands);
-        // A VM that already has an outlook must wait. It is placed only so that no other VM takes its room.
-        demands.removeIf(demand -> pass.outlooks.containsKey(demand.vm()));
-        demands.forEach(
-                demand -> pass.show(request(pass, demand.entry(), Optional.ofNullable(destinations.get(demand.vm())))));
+        placeAndRequest(pass, demands);
         before.values().forEach(attempt -> attempt.cancel(pass));
+    }
+
+    /** A VM that already has an outlook must wait. It is placed only so that no other VM takes its room. */
+    private void placeAndRequest(Pass pass, List<Demand> demands) {
+        Map<VmId, HostId> destinations = pass.placer.place(demands);
+        for (Demand demand : demands) {
+            if (!pass.outlooks.containsKey(demand.vm())) {
+                pass.show(request(pass, demand.entry(), Optional.ofNullable(destinations.get(demand.vm()))));
+            }
+        }
     }
 
     /** The destination's heartbeat can announce the new run just before its report does. That needs no operator. */
