@@ -54,6 +54,9 @@ public final class VmMover {
         if (here(order).isEmpty()) {
             return new Receipt(false, "the VM does not run here");
         }
+        if (repeatsAborted(order)) {
+            return new Receipt(false, "its migration to " + order.destination() + " was aborted");
+        }
         if (shutdown.isProceeding()) {
             return new Receipt(false, "this host is shutting its guests down");
         }
@@ -67,6 +70,14 @@ public final class VmMover {
             return new Receipt(false, "migrations are under way");
         }
         return Receipt.ACCEPTED;
+    }
+
+    /** A coordinator may have sent the order before it learnt of the abort. */
+    private boolean repeatsAborted(Migrate order) {
+        return here(order).stream()
+                .flatMap(known -> known.entry().failures().stream())
+                .anyMatch(failure -> failure.host().equals(order.destination())
+                        && failure.abort().isPresent());
     }
 
     /** Publishes the VM's origin, and its extras for the destination. */

@@ -10,6 +10,7 @@ import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Definition.Extras;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostEntry;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Part;
@@ -61,6 +62,24 @@ class VmMoverTest {
         mover.order(ORDER);
         mover.send(ORDER);
         assertThat(mover.isReceived(ORDER)).isTrue();
+    }
+
+    @Test
+    void refusesALateOrderThatWouldRepeatAnAbortedMigration() {
+        mover.order(ORDER);
+        mover.aborted(ORDER, VmFailure.Abort.OPERATOR, "by hand", source.nowNs);
+        assertThat(mover.order(ORDER).accepted()).isFalse();
+
+        source.core.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(VM)), source.cell());
+        assertThat(mover.order(ORDER).accepted()).isTrue();
+    }
+
+    @Test
+    void takesAnOrderForAnotherDestinationAfterAnAbort() {
+        mover.order(ORDER);
+        mover.aborted(ORDER, VmFailure.Abort.AGENT, VmFailure.Abort.unready(H2), source.nowNs);
+        var elsewhere = new RecoveryCalls.Migrate(VM, new HostId("h3"), RecoveryCalls.Transport.SSH, "", false);
+        assertThat(mover.order(elsewhere).accepted()).isTrue();
     }
 
     @Test
