@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.StorageId;
@@ -25,6 +26,8 @@ public final class Messages {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            // A method such as isOpen() would otherwise add a field, and agents refuse a request with an unknown one.
+            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
             .addMixIn(HostId.class, AsItsValue.class)
             .addMixIn(StorageId.class, AsItsValue.class)
             .addMixIn(VmId.class, AsItsValue.class)

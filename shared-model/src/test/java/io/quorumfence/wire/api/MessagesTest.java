@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,17 @@ class MessagesTest {
         StatusMessage status = Messages.readResponse(JSON.readTree(line), StatusMessage.class);
 
         assertThat(JSON.writeValueAsString(Messages.toMap(status))).isEqualTo(line);
+    }
+
+    record Count(int value, boolean isExact) {
+        public boolean isZero() {
+            return value == 0;
+        }
+    }
+
+    @Test
+    void aPredicateOfAMessageDoesNotBecomeAField() {
+        assertThat(Messages.toMap(new Count(0, true))).containsOnlyKeys("value", "isExact");
     }
 
     @ParameterizedTest
