@@ -6,7 +6,6 @@ import static io.quorumfence.coordinator.core.recovery.PlannerRig.H3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.model.recovery.VmOrigin.Cause;
@@ -24,7 +23,7 @@ class InterruptedMoveTest {
     @BeforeEach
     void beginTheMigration() {
         List.of(H1, H2, H3).forEach(host -> rig.host(host, 4_096));
-        merge(rig.catalog.origin(vm).assigned(vm, H3));
+        rig.merge(rig.catalog.origin(vm).assigned(vm, H3));
         noteMove(H3, Cause.FAILURE);
     }
 
@@ -61,11 +60,7 @@ class InterruptedMoveTest {
 
     /** As an agent does when it sends, keeps or restarts the VM. */
     private void noteMove(HostId destination, Cause cause) {
-        merge(rig.catalog.origin(vm).moved(vm, destination, cause, vm.run()));
-    }
-
-    private void merge(VmOrigin origin) {
-        rig.catalog.merge(new Catalog.Changes(List.of(), List.of(), List.of(), null, null, List.of(origin)));
+        rig.merge(rig.catalog.origin(vm).moved(vm, destination, cause, vm.run()));
     }
 
     private List<HostId> destinations() {

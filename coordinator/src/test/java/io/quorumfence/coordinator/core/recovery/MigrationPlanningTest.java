@@ -72,10 +72,6 @@ class MigrationPlanningTest {
         rig.catalog.merge(new Catalog.Changes(List.of(), List.of(), List.of(new Catalog.Drain(H1, 1, true, "me", ""))));
     }
 
-    private void merge(VmOrigin origin) {
-        rig.catalog.merge(new Catalog.Changes(List.of(), List.of(), List.of(), null, null, List.of(origin)));
-    }
-
     private List<Migrate> orders(int seconds) {
         return rig.run(seconds).stream()
                 .flatMap(command ->
@@ -105,9 +101,9 @@ class MigrationPlanningTest {
     void aReturnGivesUpSoonerThanAMoveThatTheOwnerAskedFor() {
         VmEntry away = vm(GIB);
         VmEntry.Location before = new VmEntry.Location(H2, PlannerRig.BOOT, 1);
-        merge(new VmOrigin(away.vm(), 1, before, H1, List.of(new VmOrigin.Home(H2, VmOrigin.Cause.REQUESTED))));
+        rig.merge(new VmOrigin(away.vm(), 1, before, H1, List.of(new VmOrigin.Home(H2, VmOrigin.Cause.REQUESTED))));
         VmEntry chosen = vm(GIB);
-        merge(rig.catalog.origin(chosen).assigned(chosen, H3));
+        rig.merge(rig.catalog.origin(chosen).assigned(chosen, H3));
         assertThat(orders(7))
                 .extracting(order -> order.limitsOrDefault().stallMs())
                 .containsExactly(20_000L, 60_000L);

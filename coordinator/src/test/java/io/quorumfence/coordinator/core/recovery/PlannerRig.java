@@ -17,6 +17,7 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.ArrayList;
@@ -128,6 +129,10 @@ final class PlannerRig {
     void announce(VmEntry vm, long edit) {
         catalog.merge(new Catalog.Sync(
                 List.of(new Catalog.Change(vm.vm(), vm.run(), edit, vm.at().host())), List.of(), List.of()));
+    }
+
+    void merge(VmOrigin origin) {
+        catalog.merge(new Catalog.Changes(List.of(), List.of(), List.of(), null, null, List.of(origin)));
     }
 
     void policy(VmId vm, VmPolicy policy) {
