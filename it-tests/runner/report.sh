@@ -3,6 +3,7 @@
 
 PROGRESS_SECONDS=20
 FAILURE_LINES=15
+SCENARIO_LOG_LINES=8
 
 progress() { printf '[%2d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 
@@ -52,6 +53,19 @@ summarise_skips() {
     sort | uniq -c | sed -E "s/^ *([0-9]+) /skipped, \\1: /; s/&apos;/'/g"
 }
 
+# Shows why each failed run of a scenario failed, and its last warnings and recovery states. CI keeps no run's folder.
+summarise_failed_scenarios() {
+  local result folder
+  { grep -hs '"passed":false' "$target/qf-lab.json" || true; } | while IFS= read -r result; do
+    sed -E 's/"I[0-9]+":"(ok|not-judged)",?//g; s/\\"//g; s/,"repetition":.*/}/' <<<"$result" | cut -c1-700
+    [[ $result =~ \"report\":\"([^\"]+) ]] || continue
+    folder=${BASH_REMATCH[1]}
+    (cd "$folder" && grep -aHsE 'Z (WARN|ERROR) | recovery vm=' -- */log/agent.log coordinator*.log) |
+      sed -E 's/^([a-z0-9]+)[^:]*:([^ ]+) [^]]*\] [^ ]+ - (recovery vm=[^ ]+ )?/\2 \1: /' |
+      sort | tail -n "$SCENARIO_LOG_LINES" | sed 's/^[^T]*T/  /' | cut -c1-300 || true
+  done
+}
+
 summarise_slowest() {
   { grep -hs -m 1 '^<testsuite ' "$root"/*/target/surefire-reports/TEST-*.xml || true; } |
     sed -E 's/.* name="([^"]*\.)?([^".]*)" time="([0-9,]*).*/\3 \2/; s/,//g' | sort -rn |
@@ -75,7 +89,7 @@ summarise() {
   printf '%s\n' '' '---- qf test ----'
   summarise_skips
   grep -ahso -E '^fallback: .*|retried: [A-Z].*' "$log" | cut -c1-400 || true
-  grep -hs '"passed":false' "$target/qf-lab.json" | cut -c1-400 || true
+  summarise_failed_scenarios
   printf '%s\n' "$@" "total: $SECONDS s; the log is ${log#"$root"/}"
   summarise_slowest
   local module
