@@ -22,6 +22,9 @@ final class ResetRule {
     /** Since when the disks of all VMs have hung. */
     private long sinceNs = Timing.NEVER;
 
+    /** Since when this host has had the turn, with nothing else in the way. */
+    private long readyNs = Timing.NEVER;
+
     private Optional<String> obstacle = Optional.empty();
 
     ResetRule(DiskSettings settings, Reads reads, Turns turns) {
@@ -50,6 +53,8 @@ final class ResetRule {
     }
 
     void tick(Collection<Guest> guests, DiskSight sight, long nowNs, List<DiskCommand> out) {
+        long wasReadyNs = readyNs;
+        readyNs = Timing.NEVER;
         obstacle = Optional.empty();
         if (!settings.resetsHost() || guests.stream().noneMatch(guest -> hangs(guest, nowNs))) {
             forget();
@@ -71,8 +76,16 @@ final class ResetRule {
         }
         obstacle = Optional.of("this host will reset itself when no other host is being reset");
         if (guests.stream().allMatch(guest -> isDue(guest, nowNs)) && turns.take(nowNs, out)) {
-            out.add(new DiskCommand.TellAgent(new LocalObservation.DisksHang(vms, nowNs)));
+            readyNs = wasReadyNs == Timing.NEVER ? nowNs : wasReadyNs;
+            if (guests.stream().allMatch(guest -> isStillOffered(guest, nowNs))) {
+                out.add(new DiskCommand.TellAgent(new LocalObservation.DisksHang(vms, nowNs)));
+            }
         }
+    }
+
+    /** The peer's disks may have begun to hang too while this host waited for its turn. */
+    private boolean isStillOffered(Guest guest, long nowNs) {
+        return guest.hasOfferedAfter(guest.refuge(nowNs).orElseThrow(), readyNs);
     }
 
     private static Optional<String> firstOf(Collection<Guest> guests, Function<Guest, Optional<String>> obstacles) {
