@@ -330,7 +330,12 @@ public final class Oracle {
         if (life != null && latched >= life.counter()) {
             return; // it has ended this life itself, and what is under way of it is no sign of life
         }
-        if (sightings.isSeenSince(suspect.index, since, cell.time.nowNs())) {
+        if (!sightings.isSeenSince(suspect.index, since, cell.time.nowNs())) {
+            return;
+        }
+        if (operators.isMistaken(suspect) && sightings.isSeenOnlyByNonVoters(suspect.index, cell.time.nowNs())) {
+            excuses.use(Limit.WRONG_CONFIRMATION, "fencing of " + suspect.id);
+        } else {
             falseFences++;
             broken("I5", suspect.id + " is seen by a witness majority, yet " + by.id + ": " + how);
         }

@@ -179,14 +179,17 @@ public final class Sightings {
     }
 
     private long newest(int host) {
+        long byHosts = hosts / 2 == 0 ? NEVER : nth(heard[host], hosts / 2);
+        return Math.max(newestOnStorages(host), byHosts);
+    }
+
+    private long newestOnStorages(int host) {
         long[] times = quorum.length == landed[host].length
                 ? landed[host]
                 : Arrays.stream(quorum)
                         .mapToLong(storage -> landed[host][storage])
                         .toArray();
-        long byStorage = nth(times, quorum.length / 2 + 1);
-        long byHosts = hosts / 2 == 0 ? NEVER : nth(heard[host], hosts / 2);
-        return Math.max(byStorage, byHosts);
+        return nth(times, quorum.length / 2 + 1);
     }
 
     /** The n-th freshest. */
@@ -197,6 +200,19 @@ public final class Sightings {
         long[] sorted = times.clone();
         Arrays.sort(sorted);
         return sorted[sorted.length - n];
+    }
+
+    /** Whether it is silent on the storages, and each peer that hears it is a stand-in that does not vote. */
+    boolean isSeenOnlyByNonVoters(int host, long nowNs) {
+        return nowNs - newestOnStorages(host) > suspectNs
+                && IntStream.range(0, hosts)
+                        .filter(by -> nowNs - heard[host][by] <= suspectNs)
+                        .allMatch(this::isNonVotingStandIn);
+    }
+
+    private boolean isNonVotingStandIn(int host) {
+        AckRequest word = lastWord[host];
+        return word != null && word.standIn() && !word.votes();
     }
 
     /** Whether a witness has seen it without a gap of the suspicion time since then. */
