@@ -37,43 +37,40 @@ import org.jspecify.annotations.Nullable;
 /** The routes of automatic recovery. Belongs to the gate's loop. */
 public final class RecoveryApi {
     private static final int NEW_VM_LOOKS = 10;
-    private static final long LOOK_MS = 250;
 
     private final GateLoop gate;
     private final Map<CellId, RecoveryLoop> loops;
+    private final RecoveryEndpoints endpoints;
 
     record ForgetBody(@Nullable Boolean definition) {}
 
     record ReturnBody() {}
 
-    private interface Action {
-        void run(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody;
-    }
-
     public RecoveryApi(GateLoop gate, Map<CellId, RecoveryLoop> loops) {
         this.gate = gate;
         this.loops = loops;
+        endpoints = new RecoveryEndpoints(gate, loops);
     }
 
     public void mount(Router router) {
         router.get("/v1/recovery").handler(this::status);
-        router.get("/v1/plan").handler(Bodies.handler(inCell(this::plan)));
+        router.get("/v1/plan").handler(Bodies.handler(endpoints.inCell(this::plan)));
         Bodies.post(router, "/v1/hosts/:host/drain", OneHost.endpoint(gate, (call, one) -> drain(call, one, true)));
         Bodies.post(router, "/v1/hosts/:host/resume", OneHost.endpoint(gate, (call, one) -> drain(call, one, false)));
         Bodies.post(router, "/v1/hosts/:host/return", OneHost.endpoint(gate, this::returnVms));
         Bodies.post(router, "/v1/vms/:vm/migrate", onceKnown(this::migrate, NEW_VM_LOOKS));
         router.get("/v1/vms/:vm/policy")
-                .handler(Bodies.handler(inCell((request, view, loop) ->
+                .handler(Bodies.handler(endpoints.inCell((request, view, loop) ->
                         Reply.json(200, policy(vm(request, loop), loop)).send(request))));
-        Bodies.post(router, "/v1/vms/:vm/policy", inCell(this::setPolicy));
-        Bodies.post(router, "/v1/vms/:vm/retry", inCell(this::retry));
-        Bodies.post(router, "/v1/vms/:vm/forget", inCell(this::forget));
+        Bodies.post(router, "/v1/vms/:vm/policy", endpoints.inCell(this::setPolicy));
+        Bodies.post(router, "/v1/vms/:vm/retry", endpoints.inCell(this::retry));
+        Bodies.post(router, "/v1/vms/:vm/forget", endpoints.inCell(this::forget));
         BalanceApi balance = new BalanceApi(gate);
-        router.get("/v1/balance").handler(Bodies.handler(inCell(balance::plan)));
+        router.get("/v1/balance").handler(Bodies.handler(endpoints.inCell(balance::plan)));
         Bodies.post(
                 router,
                 "/v1/vms/:vm/balance",
-                inCell((request, view, loop) -> balance.move(request, view, loop, vm(request, loop))));
+                endpoints.inCell((request, view, loop) -> balance.move(request, view, loop, vm(request, loop))));
         Bodies.post(
                 router,
                 "/v1/vms/:vm/start",
@@ -83,27 +80,23 @@ public final class RecoveryApi {
         Bodies.post(
                 router,
                 "/v1/vms/:vm/shutdown",
-                inCell((request, view, loop) -> stops.shutDownVm(request, view, loop, vm(request, loop))));
+                endpoints.inCell((request, view, loop) -> stops.shutDownVm(request, view, loop, vm(request, loop))));
         Bodies.post(
                 router,
                 "/v1/vms/:vm/stop",
-                inCell((request, view, loop) -> stops.destroyVm(request, view, loop, vm(request, loop))));
-        router.get("/v1/shutdown").handler(Bodies.handler(inAnyState(stops::showCell)));
-        Bodies.post(router, "/v1/shutdown", inAnyState(stops::shutDownCell));
-        Bodies.post(router, "/v1/shutdown/cancel", inAnyState(stops::cancel));
+                endpoints.inCell((request, view, loop) -> stops.destroyVm(request, view, loop, vm(request, loop))));
+        router.get("/v1/shutdown").handler(Bodies.handler(endpoints.inAnyState(stops::showCell)));
+        Bodies.post(router, "/v1/shutdown", endpoints.inAnyState(stops::shutDownCell));
+        Bodies.post(router, "/v1/shutdown/cancel", endpoints.inAnyState(stops::cancel));
     }
 
     /** A script may name a VM a moment after {@code virsh define}, before the catalog has it. */
-    private Bodies.Endpoint onceKnown(Action action, int looks) {
-        return inCell((request, view, loop) -> {
+    private Bodies.Endpoint onceKnown(RecoveryEndpoints.Action action, int looks) {
+        return endpoints.inCell((request, view, loop) -> {
             if (looks == 0 || isPublished(request, loop)) {
                 action.run(request, view, loop);
             } else {
-                request.vertx()
-                        .setTimer(
-                                LOOK_MS,
-                                id -> Bodies.handler(onceKnown(action, looks - 1))
-                                        .handle(request));
+                RecoveryEndpoints.retry(request, onceKnown(action, looks - 1));
             }
         });
     }
@@ -120,36 +113,6 @@ public final class RecoveryApi {
 
     private InventoryApi inventory(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
         return new InventoryApi(gate, request, view, loop, vm(request, loop));
-    }
-
-    private Bodies.Endpoint inCell(Action action) {
-        return request -> run(request, Records.only(request, gate), action);
-    }
-
-    /** A power failure may already have taken a host or the storages. */
-    private Bodies.Endpoint inAnyState(Action action) {
-        return request -> run(request, Records.only(request, gate), false, action);
-    }
-
-    private void run(RoutingContext request, CellView view, Action action) throws BadBody {
-        run(request, view, true, action);
-    }
-
-    private void run(RoutingContext request, CellView view, boolean needsPlanner, Action action) throws BadBody {
-        RecoveryLoop loop = loops.get(view.state().cell());
-        if (loop == null) {
-            Reply.refusal(
-                            409,
-                            ApiRefusal.RECOVERY_OFF,
-                            "set recovery.mode of cell " + view.state().cell()
-                                    + " to restart or manual in coordinator.yaml")
-                    .send(request);
-        } else if (needsPlanner && (!loop.planner().isCurrent() || view.record().isEmpty())) {
-            unavailable("the agents have not sent the cell record and their VM catalogs yet")
-                    .send(request);
-        } else {
-            action.run(request, view, loop);
-        }
     }
 
     private void status(RoutingContext request) {
@@ -191,7 +154,7 @@ public final class RecoveryApi {
     }
 
     private void drain(RoutingContext call, OneHost one, boolean drained) throws BadBody {
-        run(call, one.view(), (request, view, loop) -> {
+        endpoints.run(call, one.view(), (request, view, loop) -> {
             Requests.DrainChange body = Bodies.read(request, Requests.DrainChange.class);
             String by = Callers.by(request, Objects.requireNonNullElse(body.by(), "unknown"));
             String why = body.why() == null || body.why().isBlank() ? "" : Bodies.line("why", body.why());
@@ -213,7 +176,7 @@ public final class RecoveryApi {
     }
 
     private void returnVms(RoutingContext call, OneHost one) throws BadBody {
-        run(call, one.view(), (request, view, loop) -> {
+        endpoints.run(call, one.view(), (request, view, loop) -> {
             Bodies.read(request, ReturnBody.class);
             Catalog catalog = loop.planner().catalog();
             if (catalog.isDrained(one.host())) {
@@ -361,7 +324,7 @@ public final class RecoveryApi {
                         .send(request));
     }
 
-    private static Reply unavailable(String detail) {
+    static Reply unavailable(String detail) {
         return Reply.refusal(503, ApiRefusal.NO_AGENTS, detail);
     }
 }

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.cli;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.coordinator.fake.FakeRecovery;
 import io.quorumfence.coordinator.fake.FakeRecovery.Sent;
@@ -15,7 +16,12 @@ import io.quorumfence.model.recovery.VmEntry.State;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.testkit.Extended;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +89,37 @@ class RecoveryCommandsTest {
                         .ended(State.LOST));
         awaitOutput(name, "recovery");
         return vm;
+    }
+
+    @Test
+    void aCommandWaitsForALateCatalogUnlessItsCallerGivesUp() throws IOException {
+        start();
+        cell.withoutCatalog.add("h1");
+        awaitOutput("waiting for the agents", "recovery");
+        var impatient = (HttpURLConnection)
+                URI.create(cell.url() + "/v1/hosts/h3/drain").toURL().openConnection();
+        impatient.setRequestProperty("Content-Type", "application/json");
+        impatient.setReadTimeout(500);
+        impatient.setDoOutput(true);
+        impatient.getOutputStream().write("{}".getBytes(StandardCharsets.UTF_8));
+        assertThatThrownBy(impatient::getResponseCode).isInstanceOf(SocketTimeoutException.class);
+        impatient.disconnect();
+
+        rig.vertx.setTimer(1_000, id -> cell.withoutCatalog.clear());
+        assertThat(run("host", "drain", "h2")).as(qf.err).isZero();
+        assertThat(cell.edits)
+                .isNotEmpty()
+                .noneMatch(edit -> edit.body().encode().contains("h3"));
+    }
+
+    @Test
+    void aCommandIsRefusedIfNoCatalogArrives() {
+        start();
+        rig.cell.agents().forEach(agent -> cell.withoutCatalog.add(agent.host().value()));
+        awaitOutput("waiting for the agents", "recovery");
+        assertThat(run("host", "drain", "h2")).isEqualTo(Exit.UNAVAILABLE);
+        assertThat(qf.err).contains("no-agents", "VM catalogs");
+        assertThat(cell.edits).isEmpty();
     }
 
     @Test

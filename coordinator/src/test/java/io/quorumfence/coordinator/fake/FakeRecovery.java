@@ -41,6 +41,8 @@ public final class FakeRecovery implements AutoCloseable {
     public final Set<String> older = ConcurrentHashMap.newKeySet();
     /** Hosts that answer an edit with an error. */
     public final Set<String> failing = ConcurrentHashMap.newKeySet();
+    /** Hosts that show their status, but send no catalog. */
+    public final Set<String> withoutCatalog = ConcurrentHashMap.newKeySet();
     /** What a drained host says stays behind. */
     public volatile List<String> shutOff = List.of();
     /** Confirms force and forget without effect, as an agent that knows another run does. */
@@ -58,7 +60,11 @@ public final class FakeRecovery implements AutoCloseable {
         this.rig = rig;
         older.addAll(List.of(olderHosts));
         for (FakeAgent agent : rig.cell.agents()) {
-            agent.calls.put(RecoveryCalls.POLL, body -> Optional.of(report(agent.host())));
+            agent.calls.put(
+                    RecoveryCalls.POLL,
+                    body -> withoutCatalog.contains(agent.host().value())
+                            ? Optional.empty()
+                            : Optional.of(report(agent.host())));
             agent.calls.put(RecoveryCalls.MIGRATE, this::migrate);
             agent.calls.put(RecoveryCalls.EDIT, body -> edit(agent.host().value(), body));
         }
