@@ -8,7 +8,7 @@ steps:
   - dirty-memory: {vm: [db1, db2], mib: 32, mib-per-second: 1600}
   - shell: {on: h1, run: "for vm in db1 db2; do virsh migrate-setspeed $vm 20; done"}
   - await-recovery: {vm: [db1, db2, web1], is: running}
-  - {qf: host drain h1 --wait 1s, may-fail: true}
+  - qf: {say: host drain h1 --wait 1s, ends: 4}
   - together:
       - await-recovery: {vm: web1, is: running, on: h2, within: 75s}
       - shell: {on: h1, run: "throttle.sh reaches db1 20; throttle.sh ends db1"}

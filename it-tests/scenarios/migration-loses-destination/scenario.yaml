@@ -13,7 +13,7 @@ steps:
   - dirty-memory: {vm: db, mib: 32, mib-per-second: 1600}
   - virsh: {on: h1, vm: db, say: migrate-setspeed db 12}
   - await-recovery: {vm: db, is: running}
-  - {qf: host drain h1 --wait 1s, may-fail: true}
+  - qf: {say: host drain h1 --wait 1s, ends: 4}
   - shell: {on: h1, run: throttle.sh reaches db 20}
   - power-off: h2
   - shell: {on: h1, run: throttle.sh lifted db, within: 55s}

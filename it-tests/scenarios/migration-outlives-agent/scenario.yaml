@@ -12,12 +12,12 @@ steps:
   - dirty-memory: {vm: db, mib: 32, mib-per-second: 1600}
   - virsh: {on: h1, vm: db, say: migrate-setspeed db 12}
   - await-recovery: {vm: db, is: running}
-  - {qf: host drain h1 --wait 1s, may-fail: true}
+  - qf: {say: host drain h1 --wait 1s, ends: 4}
   - shell: {on: h1, run: "throttle.sh reaches db 20; virsh domjobabort db"}
   - await-recovery: {vm: db, is: blocked, on: h1, mentions: [aborted by an operator]}
   - hold: {no-process: {vm: db, on: h2}, for: 10s}
 
-  - {qf: host drain h1 --wait 1s, may-fail: true}
+  - qf: {say: host drain h1 --wait 1s, ends: 4}
   - shell: {on: h1, run: "throttle.sh reaches db 20; virsh migrate-setspeed db 4"}
   - kill-agent: h1
   - await: {agent-silent: h1}
@@ -32,7 +32,7 @@ steps:
 
   - dirty-memory: {vm: db, mib-per-second: 0}
   - virsh: {on: h1, vm: db, say: migrate-setspeed db 4}
-  - {qf: host drain h1 --wait 1s, may-fail: true}
+  - qf: {say: host drain h1 --wait 1s, ends: 4}
   - shell: {on: h1, run: virsh domjobinfo db, mentions: [Memory remaining], within: 30s}
   - kill-agent: h1
   - await-recovery: {vm: db, is: running, on: h2, within: 90s}
