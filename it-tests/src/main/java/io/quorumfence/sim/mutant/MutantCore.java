@@ -1,5 +1,7 @@
 package io.quorumfence.sim.mutant;
 
+import io.quorumfence.sim.world.StandInCore;
+import io.quorumfence.sim.world.StandInLibrary;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -177,7 +179,9 @@ public final class MutantCore extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(OURS)) {
+        boolean isSharedLibrary =
+                name.equals(StandInLibrary.class.getName()) && findResource(StandInCore.LIBRARY) == null;
+        if (!name.startsWith(OURS) || isSharedLibrary) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

@@ -1,14 +1,7 @@
 package io.quorumfence.sim.world;
 
 import com.sun.jna.Memory;
-import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
-import com.sun.jna.Pointer;
 import io.quorumfence.model.command.LocalCommand.ListUnusedPermits;
-import java.io.File;
-import java.net.URL;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
@@ -23,11 +16,7 @@ public final class StandInCore {
     private static final int BRIEF_BYTES = 57_336;
     static final ListUnusedPermits NO_LIST = new ListUnusedPermits(0, List.of());
 
-    static {
-        Native.register(StandInCore.class, NativeLibrary.getInstance(library().toString()));
-    }
-
-    private final Memory state = new Memory(stand_in_size());
+    private final Memory state = new Memory(StandInLibrary.stand_in_size());
     private final byte[] out = new byte[DATAGRAM_BYTES];
 
     /** As {@code struct stand_in_view}. */
@@ -75,7 +64,7 @@ public final class StandInCore {
     }
 
     void brief(byte[] text) {
-        stand_in_brief(state, text, text.length);
+        StandInLibrary.stand_in_brief(state, text, text.length);
     }
 
     /** A tick if the datagram is empty. */
@@ -102,7 +91,7 @@ public final class StandInCore {
             whole[seen.length + i] = view.unused.earlier().get(i);
         }
         long[] told = new long[15];
-        stand_in_step(state, whole, peer, datagram, datagram.length, told, out);
+        StandInLibrary.stand_in_step(state, whole, peer, datagram, datagram.length, told, out);
         return new Orders(
                 told[0] != 0,
                 told[1],
@@ -120,37 +109,10 @@ public final class StandInCore {
 
     byte[] copyBrief() {
         byte[] text = new byte[BRIEF_BYTES];
-        return Arrays.copyOf(text, (int) stand_in_copy_brief(state, text));
+        return Arrays.copyOf(text, (int) StandInLibrary.stand_in_copy_brief(state, text));
     }
 
     byte[] request(int peer) {
-        return Arrays.copyOf(out, (int) stand_in_request(state, peer, out));
+        return Arrays.copyOf(out, (int) StandInLibrary.stand_in_request(state, peer, out));
     }
-
-    private static Path library() {
-        URL mutated = StandInCore.class.getClassLoader().getResource(LIBRARY);
-        if (mutated != null) {
-            return Path.of(mutated.getPath());
-        }
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            for (Path above = Path.of(entry).toAbsolutePath(); above != null; above = above.getParent()) {
-                Path built = above.resolve("host-agent/target/native").resolve(LIBRARY);
-                if (Files.exists(built)) {
-                    return built;
-                }
-            }
-        }
-        throw new IllegalStateException(LIBRARY + " is missing: build host-agent first");
-    }
-
-    private static native long stand_in_size();
-
-    private static native void stand_in_brief(Pointer state, byte[] text, long length);
-
-    private static native long stand_in_copy_brief(Pointer state, byte[] to);
-
-    private static native void stand_in_step(
-            Pointer state, long[] view, long peer, byte[] datagram, long length, long[] orders, byte[] answer);
-
-    private static native long stand_in_request(Pointer state, long peer, byte[] to);
 }
