@@ -26,6 +26,12 @@ final class FreezeMutants {
                 Mutant.of("freeze-not-verified", "25")
                         .core("lease/Freeze.java", "if (!done.frozen())", "if (false)")
                         .shownBy("freeze-fails"),
+                Mutant.of("freezes-under-intent", "25")
+                        .core("Latch.java", "fencing.mayBeSwitchingOff()", "false")
+                        .shownBy("freeze-under-intent"),
+                Mutant.of("stops-before-intent", "25")
+                        .core("Latch.java", "fencing.mayBeSwitchingOff()", "fencing.isPowerFencing()")
+                        .shownBy("freeze-before-intent"),
                 Mutant.of("no-probe", "25")
                         .core("lease/Freeze.java", "isProbe ? HostPhase.LATCHED", "false ? HostPhase.LATCHED")
                         .shownBy("freeze-deaf"),

@@ -2,14 +2,17 @@ package io.quorumfence.sim.script;
 
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
+import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.script.InstalledCell.With;
 import io.quorumfence.sim.world.ConfigChange;
 import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimHost;
 import java.util.List;
 
 /** Hosts with the action freeze lose their leases (rule 25). */
@@ -52,6 +55,20 @@ final class FreezeAttacks {
                         "a stand-in acknowledges a host that was confirmed dead",
                         FreezeAttacks::confirmedDead),
                 new Attack("freeze-late-resume", "the filter opens late, in a new cut", FreezeAttacks::lateResume),
+                InstalledCell.attack(
+                        "freeze-before-intent",
+                        "the outage begins while a host waits for the BMC of a dead peer",
+                        3,
+                        FreezeAttacks::beforeIntent,
+                        With.FREEZE,
+                        With.BMC),
+                InstalledCell.attack(
+                        "freeze-under-intent",
+                        "the outage begins while a host switches a peer off",
+                        3,
+                        FreezeAttacks::underIntent,
+                        With.FREEZE,
+                        With.BMC),
                 new Attack("freeze-fails", "the filter does not close", FreezeAttacks::fails),
                 new Attack("freeze-crash", "the agent restarts behind the filter", FreezeAttacks::crash),
                 new Attack("freeze-limit", "the outage does not end", FreezeAttacks::limit),
@@ -124,6 +141,43 @@ final class FreezeAttacks {
         List.of(3, 4).forEach(host -> cell.stage.hangStorages(host, 1));
         cell.isolateAll(-1);
         mustResume(cell);
+    }
+
+    /** h3 loses its power. Returns the host that claims it. */
+    private static SimHost claimerOfDeadHost(InstalledCell cell) {
+        Stage stage = cell.stage;
+        stage.powerOff(3);
+        stage.must(stage.await(20_000, () -> stage.isClaimed(3)), "I7", "h3 is not claimed");
+        return stage.cell.host(stage.claimOn(3).orElseThrow().claimer());
+    }
+
+    private static void beforeIntent(InstalledCell cell) {
+        Stage stage = cell.stage;
+        stage.cell.power.silent.add(cell.h(3).id);
+        SimHost claimer = claimerOfDeadHost(cell);
+        cell.run(8_500); // h3's lease is over, and the first status query has not timed out
+        stage.must(
+                stage.claimOn(3).orElseThrow().stage() == ClaimStage.CLAIMED, "SCRIPT", "the claimer no longer waits");
+        cell.isolateAll(1);
+        cell.run(30_000);
+        stage.must(claimer.freezer.isClosed(), "STOP", "the claimer has sent no off, and does not freeze");
+        cell.isolateAll(-1);
+        cell.mustMove(3, 120_000);
+        cell.mustKeepVms(10_000, 1, 2);
+    }
+
+    private static void underIntent(InstalledCell cell) {
+        Stage stage = cell.stage;
+        stage.cell.power.unroutable.add(cell.h(3).id);
+        SimHost claimer = claimerOfDeadHost(cell);
+        stage.cell.tap = (at, seen, nowNs, step) -> {
+            if (step.events().stream().anyMatch(JournalEvent.PowerAsked.class::isInstance)) {
+                stage.cell.tap = null;
+                cell.isolateAll(1);
+            }
+        };
+        stage.must(stage.await(20_000, () -> stage.cell.tap == null), "SCRIPT", "no host sends an off");
+        stage.must(!stage.await(30_000, claimer.freezer::isClosed), "POWER", "an off may wait behind the filter");
     }
 
     private static void mustResume(InstalledCell cell) {

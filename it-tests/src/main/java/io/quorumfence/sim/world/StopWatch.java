@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
@@ -222,11 +223,15 @@ public final class StopWatch {
                         .anyMatch(permit -> permit.stage() == PermitStage.REDEEMED
                                 && permit.destination().equals(host.id)
                                 && !host.vms.isRunning(permit.vm()))
-                || record.claims().stream()
-                        .anyMatch(claim -> claim.isOpen()
-                                && claim.claimer().equals(host.id)
-                                && host.config.ladder().of(claim.suspect()).powered())
+                || holdsIntent(host, known)
+                || holdsIntent(host, record)
                 || reach.isClaimedAnywhere(host, record);
+    }
+
+    private static boolean holdsIntent(SimHost host, CellRecord record) {
+        return record.claims().stream()
+                .anyMatch(claim -> claim.stage() == ClaimStage.POWER_INTENT
+                        && claim.claimer().equals(host.id));
     }
 
     /** The program could not verify the filter. */

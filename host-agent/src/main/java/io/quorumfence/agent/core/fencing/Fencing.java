@@ -217,8 +217,19 @@ public final class Fencing implements FencingView {
 
     /** Whether this host may power another one off, or is about to. */
     public boolean isPowerFencing() {
-        return declarations.wantIntent()
-                || (s.record().isPresent() && intents.holdsAny(s.record().get()));
+        return declarations.wantIntent() || holdsIntent();
+    }
+
+    /**
+     * Whether an off from this host may be under way. It sends none before it knows its intent to be recorded, and none
+     * after the end of its lease. The journals of earlier releases replay only if a wanted intent counts too.
+     */
+    public boolean mayBeSwitchingOff() {
+        return known.devices.asksOnce() ? isPowerFencing() : holdsIntent();
+    }
+
+    private boolean holdsIntent() {
+        return s.record().isPresent() && intents.holdsAny(s.record().get());
     }
 
     @Override

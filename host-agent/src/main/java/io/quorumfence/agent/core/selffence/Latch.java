@@ -114,7 +114,7 @@ public final class Latch {
     /** A VM that starts later would not be frozen, and a power command must not wait behind the filter. */
     private void freezeOrLatch(String why, long nowNs, Out out) {
         boolean starts = isStartUnderWay() || (inventory.isStartInFlight() && !context.asksForEachStart());
-        if (starts || fencing.isPowerFencing() || !lease.freeze(nowNs, out)) {
+        if (starts || fencing.mayBeSwitchingOff() || !lease.freeze(nowNs, out)) {
             latch(nowNs, out, why);
             return;
         }
