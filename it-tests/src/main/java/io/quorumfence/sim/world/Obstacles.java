@@ -414,11 +414,12 @@ public final class Obstacles {
         return record.claims().stream().filter(claim -> claim.stage() == ClaimStage.POWER_INTENT);
     }
 
+    /** A holder of which only the VMs are proven gone leaves the count, but may still send its command. */
     private boolean isHeldByDeadHost(SimHost host) {
         return intents()
                 .anyMatch(claim -> claim.suspect().equals(host.id)
                         && !cell.host(claim.claimer()).agent.isResponsive()
-                        && isCounted(cell.host(claim.claimer())));
+                        && record.host(claim.claimer()).filter(HostEntry::gone).isEmpty());
     }
 
     /** A removed host cannot end the intent by joining again, and a new host waits for its proof. */

@@ -65,7 +65,7 @@ public final class SimPower {
     /** The hosts that were reported off while they had power. */
     private final Set<HostId> belied = new HashSet<>();
 
-    /** By device: when the last call whose answer was lost times out. */
+    /** By device: when the last call ends whose answer was lost or late. */
     private final Map<HostId, Long> unansweredUntilNs = new HashMap<>();
 
     /** Devices on the power of their host. */
@@ -247,11 +247,13 @@ public final class SimPower {
         boolean loses = chance(lost);
         if (loses) {
             asker.note("gets no answer from the fence device of " + about);
-            unansweredUntilNs.put(
-                    about,
-                    cell.time.nowNs() + asker.config.ladder().powerTimeout().toNanos());
+            noteUnanswered(about, asker.config.ladder().powerTimeout().toNanos());
         }
         return loses;
+    }
+
+    private void noteUnanswered(HostId device, long forNs) {
+        unansweredUntilNs.merge(device, cell.time.nowNs() + forNs, Math::max);
     }
 
     private void back(Child child, PowerAnswer answer) {
@@ -346,7 +348,7 @@ public final class SimPower {
                 && trusted.contains(List.of(judge.id, dead.id));
     }
 
-    /** A lost answer is a fault until its call times out. This one delayed the proof of a possible witness. */
+    /** A lost or late answer is a fault until its call ends. This one delayed the proof of a possible witness. */
     long unansweredUntilNs(SimHost except) {
         return unansweredUntilNs.entrySet().stream()
                 .filter(call -> !call.getKey().equals(except.id) && !cell.host(call.getKey()).powered)
@@ -388,7 +390,12 @@ public final class SimPower {
             } else if (isLost) {
                 from.after(from.config.ladder().powerTimeout().toNanos(), deliver);
             } else {
-                from.after(answerNs + upTo(chance(late) ? 5_000 * SimCell.MILLI : 50 * SimCell.MILLI), deliver);
+                boolean isLate = chance(late);
+                long delayNs = answerNs + upTo(isLate ? 5_000 * SimCell.MILLI : 50 * SimCell.MILLI);
+                if (isLate) {
+                    noteUnanswered(command.host(), delayNs);
+                }
+                from.after(delayNs, deliver);
             }
         });
     }
