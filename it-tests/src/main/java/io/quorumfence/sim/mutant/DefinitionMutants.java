@@ -32,6 +32,8 @@ final class DefinitionMutants {
                 agent("order-ignores-edit", "VmStarter", "Objects.requireNonNullElse(order.edit(), 0L)", "0")
                         .shownBy("recovery-behind-destination"),
                 agent("crash-holds-the-vm", "VmTracker", "if (isRestartAsKnown) {", "if (false) {")
+                        .coveredBecause("a change that leaves the machine as all hosts know it holds no VM")
+                        .and(new Mutant.Edit(AGENT, "HostCatalog.java", "isRerun ? true : null", "null"))
                         .shownBy("recovery-after-unheard-crash"),
                 agent("start-ignores-news", "VmStarter", "if (!isCurrent(order)) {", "if (false) {")
                         .shownBy("recovery-undefine-during-start"),

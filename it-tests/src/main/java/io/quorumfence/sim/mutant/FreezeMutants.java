@@ -14,6 +14,11 @@ final class FreezeMutants {
                 Mutant.of("newer-record-counts", "25")
                         .core("ResumeRound.java", "answer.token() <= record.version()", "true")
                         .shownBy("freeze-unknown-proof"),
+                Mutant.of("own-promise-forgotten", "25")
+                        .core("lease/Freeze.java", "promisedVersion <= record.version()", "true")
+                        .coveredBecause("a frozen peer knows the newer record")
+                        .core("ResumeRound.java", "answer.token() <= record.version()", "true")
+                        .shownBy("freeze-after-vote"),
                 Mutant.of("frozen-host-acknowledges", "25")
                         .core("Acknowledging.java", "lease.isFrozen() ?", "false ?")
                         .shownBy("freeze-proven-pair"),

@@ -92,7 +92,7 @@ public record Mutant(
         return new Mutant(name, rule, attack, seeds, edits, reason, second);
     }
 
-    private Mutant and(Edit more) {
+    Mutant and(Edit more) {
         List<Edit> longer = new ArrayList<>(why.isEmpty() ? edits : second);
         longer.add(more);
         return why.isEmpty()

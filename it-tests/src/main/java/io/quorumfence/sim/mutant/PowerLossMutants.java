@@ -37,6 +37,6 @@ final class PowerLossMutants {
                                 "PowerMethod.java",
                                 "offDeadlineNs(rivals.time(), nowNs + s.lanes.beatGapNs()).isEmpty()",
                                 "false")
-                        .shownBy("loss-bmc-hangs"));
+                        .shownBy("loss-bmc-times-out"));
     }
 }

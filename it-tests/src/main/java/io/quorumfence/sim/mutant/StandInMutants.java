@@ -40,6 +40,8 @@ final class StandInMutants {
                         .shownBy("stall-before-hold"),
                 Mutant.of("woken-agent-keeps-its-sequence", "21")
                         .core("BesideStandIn.java", "Math.max(s.sequence, spoke.spokeNs())", "s.sequence")
+                        .coveredBecause("the sequence follows the clock")
+                        .core("LeaseState.java", "Math.max(sequence + 1, nowNs)", "sequence + 1")
                         .shownBy("stall-then-hold"),
                 Mutant.of("woken-agent-trusts-its-beats", "21")
                         .core("BesideStandIn.java", "s.lanes.forgetTerms();", "")

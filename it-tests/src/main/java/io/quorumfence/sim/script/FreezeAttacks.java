@@ -48,8 +48,8 @@ final class FreezeAttacks {
                 new Attack("freeze-deaf", "a frozen host is heard and hears nothing", FreezeAttacks::deaf),
                 new Attack("freeze-death", "a host dies in the outage", FreezeAttacks::death),
                 new Attack("freeze-proven-pair", "two proven hosts meet", FreezeAttacks::provenPair),
-                new Attack(
-                        "freeze-unknown-proof", "a frozen host missed its peer's proof", FreezeAttacks::unknownProof),
+                new Attack("freeze-unknown-proof", "a frozen host missed its peer's proof", () -> unknownProof(false)),
+                new Attack("freeze-after-vote", "the same, but its stand-in has promised", () -> unknownProof(true)),
                 new Attack(
                         "freeze-confirmed-dead",
                         "a stand-in acknowledges a host that was confirmed dead",
@@ -278,8 +278,9 @@ final class FreezeAttacks {
     }
 
     /** h3 helps to prove h1. Without h3, and with h1 counted as promised, h4 and h5 then prove h2. */
-    private static String unknownProof() {
+    private static String unknownProof(boolean standInVotes) {
         Stage stage = cell(5, 1, 2, 3, 4, 5);
+        stage.h(2).standIn.isOfRelease04 = !standInVotes;
         stage.hangStorages(2, 1);
         stage.h(2).agent.stop(); // its stand-in keeps the lease, and learns no record
         freeze(stage, 1);
@@ -298,10 +299,12 @@ final class FreezeAttacks {
     /** h3 has no agent and makes no promise. When h1 is back, h3's stand-in acknowledges it, and h2 answers FENCED. */
     private static String confirmedDead() {
         Stage stage = cell(3, 1, 2, 3);
+        stage.h(3).standIn.isOfRelease04 = true; // it gives no promise
         stage.h(3).agent.stop();
         stage.run(10_000);
         freeze(stage, 1);
         stage.run(20_000);
+        stage.must(!stage.isProven(1), "SCRIPT", "h1 is proven without the confirmation");
         // Asked directly, so that the oracle does not excuse what follows as a wrong confirmation.
         Incarnation frozen = stage.record().host(stage.h(1).id).orElseThrow().incarnation();
         stage.ask(

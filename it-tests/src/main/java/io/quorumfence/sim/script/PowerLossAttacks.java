@@ -44,7 +44,11 @@ final class PowerLossAttacks {
                                 withoutBmc(5),
                                 withoutBmc(700)),
                         Stream.of(
-                                new Attack("loss-bmc-hangs", "its BMC dies with it", PowerLossAttacks::bmcHangs),
+                                new Attack("loss-bmc-hangs", "its BMC dies with it", () -> bmcHangs(20)),
+                                new Attack(
+                                        "loss-bmc-times-out",
+                                        "the same, with time left for an intent",
+                                        () -> bmcHangs(17)),
                                 new Attack("loss-on-between", "it boots between the statuses", () -> powerOn(false)),
                                 new Attack("loss-on-after", "it boots while the proof is decided", () -> powerOn(true)),
                                 new Attack(
@@ -80,13 +84,16 @@ final class PowerLossAttacks {
     }
 
     private static Stage stage(int hosts, boolean bmc, long latencyMs) {
+        return stage(hosts, bmc, latencyMs, Duration.ofSeconds(20));
+    }
+
+    private static Stage stage(int hosts, boolean bmc, long latencyMs, Duration timeout) {
         Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
         List<CellConfig> plain = Schedule.configs(hosts, 3, 1, Profile.NORMAL.deadlines(), STOP_VMS, hosts, true);
         for (HostId host : plain.get(0).hosts()) {
             rungs.put(host, new FenceLadder.Rungs(bmc, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS));
         }
-        FenceLadder ladder =
-                new FenceLadder(rungs, Duration.ofMillis(FLIGHT_MS), Duration.ofSeconds(20)).waitingForLease(true);
+        FenceLadder ladder = new FenceLadder(rungs, Duration.ofMillis(FLIGHT_MS), timeout).waitingForLease(true);
         Stage stage = new Stage(plain.stream().map(one -> one.climbing(ladder)).toList(), 42).vmOn(3);
         SlowStorageAttacks.slowDown(stage, latencyMs);
         return stage;
@@ -113,8 +120,8 @@ final class PowerLossAttacks {
     }
 
     /** The first status takes its whole timeout, after which an off would come too late. */
-    private static String bmcHangs() {
-        Stage stage = stage(3, true, 5);
+    private static String bmcHangs(int timeoutSeconds) {
+        Stage stage = stage(3, true, 5, Duration.ofSeconds(timeoutSeconds));
         stage.cell.power.silent.add(stage.h(3).id);
         return mustTakeAtMostTwoChanges(stage, Rung.TIME, takeoverMs(stage) + 600);
     }

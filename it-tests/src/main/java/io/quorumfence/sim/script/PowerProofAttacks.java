@@ -96,7 +96,8 @@ final class PowerProofAttacks {
         cell.stage.cell.power.wired.put(cell.h(1).id, cell.h(4).id);
         cell.stage.hangStorages(1, 1);
         cell.stage.part(1, 2, 1);
-        cell.mustKeepVms(20_000, 1);
+        cell.stage.cell.power.isChecked = false; // h3 would catch the lie, and warn h2 of the device
+        cell.mustKeepVms(40_000, 1); // during a hold, an off counts only after 20 s
         cell.stage.must(cell.stage.claimOn(1).isEmpty(), "I5", "h1 was claimed although h3 hears it");
     }
 
