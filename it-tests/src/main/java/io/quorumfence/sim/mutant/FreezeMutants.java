@@ -1,12 +1,17 @@
 package io.quorumfence.sim.mutant;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The guards of the action freeze. */
 final class FreezeMutants {
     private FreezeMutants() {}
 
     static List<Mutant> all() {
+        return Stream.concat(resumeRounds().stream(), frozenHosts().stream()).toList();
+    }
+
+    private static List<Mutant> resumeRounds() {
         return List.of(
                 Mutant.of("claimed-frozen-host-counts", "25")
                         .core("ResumeRound.java", "&& unclaimed", "")
@@ -27,7 +32,11 @@ final class FreezeMutants {
                         .shownBy("freeze-confirmed-dead"),
                 Mutant.of("long-expiry-while-frozen", "25")
                         .core("lease/Freeze.java", "nowNs + s.selfNs() + s.timing.actNs()", "nowNs + LIMIT_NS")
-                        .shownBy("freeze-late-resume"),
+                        .shownBy("freeze-late-resume"));
+    }
+
+    private static List<Mutant> frozenHosts() {
+        return List.of(
                 Mutant.of("freeze-not-verified", "25")
                         .core("lease/Freeze.java", "if (!done.frozen())", "if (false)")
                         .shownBy("freeze-fails"),
