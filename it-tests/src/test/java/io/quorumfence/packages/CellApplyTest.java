@@ -181,13 +181,15 @@ class CellApplyTest {
         untouched.put("kvm3/vm2", cell.qemuPids().get("kvm3/vm2"));
 
         cell.host(3).run("sed -i /kvm2/d " + SystemdCell.CELL_FILE);
+        String before = cell.host(3).run(WRITTEN);
         Command.Output said = cell.host(3).attempt(APPLY + "--off kvm2");
         // kvm1 still counts, so the stand-in of kvm3 could not keep the lease during a restart.
-        assertThat(said.out()).contains("take kvm2 out of the cell", "does not reach a majority of the hosts");
-        assertThat(said.code()).isEqualTo(69);
+        assertThat(said.out()).contains("nothing was changed", "does not reach a majority of the hosts");
+        assertThat(said.code()).isEqualTo(78);
+        assertThat(cell.host(3).run(WRITTEN)).isEqualTo(before);
         cell.host(1).powerOn();
         cell.host(1).run("qf-agent cell await");
-        assertThat(cell.host(3).run(APPLY)).contains("matches its file.");
+        assertThat(cell.host(3).run(APPLY + "--off kvm2")).contains("take kvm2 out of the cell", "matches its file.");
         assertThat(cell.host(3).attempt("qf status").out()).doesNotContain("kvm2 is");
     }
 }
