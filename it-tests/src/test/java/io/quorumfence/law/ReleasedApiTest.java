@@ -29,11 +29,11 @@ class ReleasedApiTest {
     private static final List<String> MODULES = List.of("shared-model", "host-agent", "coordinator");
 
     @ParameterizedTest
-    @ValueSource(strings = {"dbade882", "6c12e481", "9a985148", "fe2305f0"})
+    @ValueSource(strings = {"dbade882", "6c12e481", "9a985148", "fe2305f0", "3d5ff5e7"})
     void everyPublicTypeAndMemberIsStillThere(String release) {
         Checkout checkout = Checkout.find();
         Path built = checkout.home().resolve("target/released-" + release);
-        Command.of("bash", checkout.scripts().resolve("released.sh"), checkout.home(), built, release)
+        Command.of("bash", checkout.scripts().resolve("released.sh"), checkout.home(), built, release, "jars")
                 .within(Duration.ofMinutes(20))
                 .check("cannot build " + release);
 

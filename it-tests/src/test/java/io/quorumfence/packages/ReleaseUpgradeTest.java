@@ -51,7 +51,6 @@ class ReleaseUpgradeTest {
         }
     }
 
-    /** The release knew nothing of the stopped VM. */
     private static void failOverByTheOldPolicy(SystemdCell cell) {
         cell.host(3).powerOff();
 

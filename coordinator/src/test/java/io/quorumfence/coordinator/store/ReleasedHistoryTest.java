@@ -11,6 +11,7 @@ import io.quorumfence.testkit.Released;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReleasedHistoryTest {
     @ParameterizedTest
-    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0"})
+    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0", "3d5ff5e7"})
     void aLaterReleasesDatabaseKeepsTheStoryOfItsFailover(String release, @TempDir Path directory) throws IOException {
         Released.unpack(release + ".zip", directory);
 
@@ -34,9 +35,11 @@ class ReleasedHistoryTest {
                             .map(row -> ApiReader.read(row, Event.class))
                             .toList();
             assertThat(IncidentSummaries.of(events)).singleElement().satisfies(incident -> {
+                // Releases before 0.5 stored no incident, so it takes the id of its first event.
                 assertThat(events)
-                        .anyMatch(event ->
-                                event.kind().equals("host-down") && event.id().equals(incident.id()));
+                        .filteredOn(event -> event.kind().equals("host-down"))
+                        .extracting(event -> Objects.requireNonNullElse(event.incident(), event.id()))
+                        .contains(incident.id());
                 assertThat(incident.outcome()).startsWith("1 VM was running again after");
             });
         } finally {

@@ -18,13 +18,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Opens what agents of 0.2 and 0.3 had stored after a failover. */
+/** Opens what agents of 0.2 and later had stored after a failover. */
 class LaterReleasesFilesTest {
     @TempDir
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0"})
+    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0", "3d5ff5e7"})
     void everyLineOfTheJournalIsUnderstood(String release) throws IOException {
         Released.unpack(release + ".zip", directory);
         List<JournalLine> lines = new ArrayList<>();
@@ -44,7 +44,7 @@ class LaterReleasesFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0"})
+    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0", "3d5ff5e7"})
     void everyBlockOfTheStorageVerifies(String release) throws IOException {
         System.setProperty(
                 "qf.native", Path.of("target/native").toAbsolutePath().toString());

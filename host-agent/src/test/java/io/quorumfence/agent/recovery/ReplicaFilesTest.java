@@ -12,6 +12,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmOrigin;
@@ -26,6 +27,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -160,6 +162,28 @@ class ReplicaFilesTest {
 
     private long reached() throws IOException {
         return loaded(directory).call(core -> core.catalog().entries().reached(H2));
+    }
+
+    @Test
+    void opensTheStoppedVmAndTheRulesThatCommit3d5ff5e7Wrote(@TempDir Path released) throws IOException {
+        Released.unpack("3d5ff5e7.zip", released);
+        Replica old = loaded(released.resolve("vm-catalog"));
+        Catalog catalog = old.call(core -> core.catalog().entries());
+
+        VmPolicy policy = catalog.policy(catalog.vm(VM).orElseThrow());
+        assertThat(policy.hosts()).containsExactly(H1, H2);
+        assertThat(policy.prefer()).containsExactly(H2);
+        assertThat(policy.spread()).containsExactly("web");
+        assertThat(policy.together()).containsExactly("shop");
+        assertThat(policy.maintenance()).isEqualTo("restart");
+
+        VmId stopped = VmId.of("fe000000-0000-4000-8000-000000000002");
+        Bundle bundle = old.call(core -> core.catalog().bundle(List.of(stopped), null));
+        assertThat(bundle.storedOrNone()).singleElement().satisfies(stored -> {
+            assertThat(stored.copy().host()).isEqualTo(H1);
+            assertThat(stored.copy().presence()).isEqualTo(StoredVm.Presence.COMPLETE);
+            assertThat(Objects.requireNonNull(stored.definition()).persistent()).contains("<name>stopped</name>");
+        });
     }
 
     @Test

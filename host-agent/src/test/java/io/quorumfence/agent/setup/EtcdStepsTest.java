@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.agent.setup.AgentView.Life;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.Nightly;
+import io.quorumfence.testkit.Released;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -180,6 +182,28 @@ class EtcdStepsTest {
         assertThat(ctl("h5", "get", "mark")).isEmpty();
     }
 
+    @Test
+    @Extended
+    @Timeout(120)
+    void theMembersOfRelease05KeepTheirDataAndAcceptANewCertificate() throws IOException {
+        Released.unpack("3d5ff5e7-etcd.zip", directory);
+        installEverywhere();
+        Stream.of("h1", "h2", "h3").forEach(host -> systemctl(host, "enable"));
+        assertThat(ctl("h2", "get", "mark", "--dial-timeout", "40s", "--command-timeout", "40s"))
+                .contains("kept");
+
+        Path etc = directory.resolve("h2/etc/quorumfence");
+        AppliedFile applied = AppliedFile.parse(Files.readString(etc.resolve(AppliedFile.NAME)));
+        assertThat(applied.switchesOn()).isTrue();
+        String script = EtcdAuthority.certifying(
+                new CellKeys(directory.resolve("keys")),
+                CellFile.parse("cell.yaml", applied.text()).host("h2"));
+        Files.writeString(
+                etc.resolve("tls/etcd.key"),
+                script.substring(script.indexOf("-----"), script.lastIndexOf("-----") + 5));
+        assertThat(voters("h2")).containsOnlyKeys("h1", "h2", "h3");
+    }
+
     private static ApplyOptions options(boolean renew, boolean replace, Set<String> off) {
         return new ApplyOptions(false, renew, false, off, Set.of(), replace, false);
     }
@@ -189,13 +213,17 @@ class EtcdStepsTest {
     }
 
     private FakeCell init(String text) throws IOException {
+        installEverywhere();
+        return new FakeCell(directory, text);
+    }
+
+    private void installEverywhere() throws IOException {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/etcd")), "skipped: etcd-server is not installed");
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/etcdctl")), "skipped: etcd-client is not installed");
         for (int n = 1; n <= 6; n++) {
             install("h" + n);
         }
         hasMembers = true;
-        return new FakeCell(directory, text);
     }
 
     private void install(String host) throws IOException {

@@ -49,7 +49,9 @@ public record LabPlan(
             "9a985148",
             Option.THIRD_RELEASE,
             "fe2305f0",
-            Option.FOURTH_RELEASE);
+            Option.FOURTH_RELEASE,
+            "3d5ff5e7",
+            Option.FIFTH_RELEASE);
 
     /** Departures from the ordinary lab. */
     public enum Option {
@@ -65,6 +67,8 @@ public record LabPlan(
         THIRD_RELEASE,
         /** With {@link #RELEASED}: on the fourth release instead. */
         FOURTH_RELEASE,
+        /** With {@link #RELEASED}: on the fifth release instead. */
+        FIFTH_RELEASE,
         /** With {@link #RBD_DISKS}: images have the exclusive lock, and qemu logs in with a secret of libvirt. */
         RBD_LOCKS,
         /** Ceph's monitors and OSDs run on the first three hosts. */

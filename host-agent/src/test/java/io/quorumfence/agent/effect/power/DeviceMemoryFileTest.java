@@ -7,6 +7,7 @@ import io.quorumfence.model.DeviceMemory;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.EffectObservation.DeviceMemoryLoaded;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.Released;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +61,22 @@ class DeviceMemoryFileTest {
         Path file = directory.resolve(DeviceMemoryFile.NAME);
         Files.writeString(file, Files.readString(file).replace("\n", " \r\n"));
         assertThat(loaded(file("a", "b"))).isEqualTo(MEMORY);
+    }
+
+    @Test
+    void theTrustThatRelease05StoredStillMatchesItsDevice(@TempDir Path released) throws IOException {
+        Released.unpack("3d5ff5e7.zip", released);
+        Map<String, String> parameters = Map.of(
+                "ip", "10.77.1.240",
+                "ipport", "9001",
+                "username", "fence",
+                "lanplus", "1",
+                "cipher", "3",
+                "power_wait", "0");
+        PowerDevice device = new PowerDevice("fence_ipmilan", parameters, "password", Optional.empty(), List.of());
+
+        assertThat(loaded(new DeviceMemoryFile(released.resolve("journal"), Map.of(H1, List.of(List.of(device))))))
+                .isEqualTo(new DeviceMemory(Set.of(H1), Set.of()));
     }
 
     @Test
