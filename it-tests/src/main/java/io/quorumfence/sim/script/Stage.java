@@ -54,6 +54,7 @@ public final class Stage {
     Stage(List<CellConfig> configs, long seed, boolean standIns, int spareStorages) {
         cell = new SimCell(configs, seed + ROLL.get(), PRINTS.get(), spareStorages);
         cell.standIns = standIns;
+        cell.copying = true;
         cell.tickNs = 25 * SimCell.MILLI;
         cell.ssh.lost = 0;
         cell.failedStarts = 0;
