@@ -16,11 +16,18 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** h3 loses its power under default deadlines. No off is sent, so the record takes the claim and the proof only. */
 final class PowerLossAttacks {
     private static final long FLIGHT_MS = 5_000;
+
+    /** How many changes of the record a proof takes. */
+    private static final Set<Long> CLAIM_THEN_PROOF = Set.of(2L);
+
+    /** On very slow storage the BMC's proof can be ready before the claim is written, and the two share a change. */
+    private static final Set<Long> PERHAPS_TOGETHER = Set.of(1L, 2L);
 
     private PowerLossAttacks() {}
 
@@ -38,9 +45,9 @@ final class PowerLossAttacks {
     private static List<Attack> losses() {
         return Stream.concat(
                         Stream.of(
-                                withBmc(5, 7_500),
-                                withBmc(250, 13_000),
-                                withBmc(700, 30_000),
+                                withBmc(5, CLAIM_THEN_PROOF, 7_500),
+                                withBmc(250, CLAIM_THEN_PROOF, 13_000),
+                                withBmc(700, PERHAPS_TOGETHER, 30_000),
                                 withoutBmc(5),
                                 withoutBmc(700)),
                         Stream.of(
@@ -69,17 +76,17 @@ final class PowerLossAttacks {
                 .toList();
     }
 
-    private static Attack withBmc(long latencyMs, long withinMs) {
+    private static Attack withBmc(long latencyMs, Set<Long> changes, long withinMs) {
         return new Attack("loss-bmc-" + latencyMs + "ms", "its BMC reports off; storage has that latency", () -> {
             Stage stage = stage(3, true, latencyMs);
-            return mustTakeAtMostTwoChanges(stage, Rung.POWER, withinMs);
+            return mustTakeChanges(stage, changes, Rung.POWER, withinMs);
         });
     }
 
     private static Attack withoutBmc(long latencyMs) {
         return new Attack("loss-no-bmc-" + latencyMs + "ms", "it has no BMC; storage has that latency", () -> {
             Stage stage = stage(3, false, latencyMs);
-            return mustTakeAtMostTwoChanges(stage, Rung.TIME, takeoverMs(stage) + 500 + 20 * latencyMs);
+            return mustTakeChanges(stage, CLAIM_THEN_PROOF, Rung.TIME, takeoverMs(stage) + 500 + 20 * latencyMs);
         });
     }
 
@@ -103,13 +110,13 @@ final class PowerLossAttacks {
         return SimCell.takeoverNs(stage.h(3).config) / SimCell.MILLI;
     }
 
-    private static String mustTakeAtMostTwoChanges(Stage stage, Rung method, long withinMs) {
+    private static String mustTakeChanges(Stage stage, Set<Long> expected, Rung method, long withinMs) {
         long version = stage.record().version();
         stage.powerOff(3);
         DefaultCell.mustBeProven(stage, 3, withinMs);
         mustBeProvenBy(stage, method);
         long changes = stage.record().version() - version;
-        stage.must(changes <= 2, "I7", "the proof took " + changes + " changes of the record");
+        stage.must(expected.contains(changes), "I7", "the proof took " + changes + " changes of the record");
         return stage.verdict();
     }
 
@@ -123,7 +130,7 @@ final class PowerLossAttacks {
     private static String bmcHangs(int timeoutSeconds) {
         Stage stage = stage(3, true, 5, Duration.ofSeconds(timeoutSeconds));
         stage.cell.power.silent.add(stage.h(3).id);
-        return mustTakeAtMostTwoChanges(stage, Rung.TIME, takeoverMs(stage) + 600);
+        return mustTakeChanges(stage, CLAIM_THEN_PROOF, Rung.TIME, takeoverMs(stage) + 600);
     }
 
     /** The device reports off long before the flight time is over. */
