@@ -73,12 +73,28 @@ final class DefinitionWatch {
                 && history.last(vm, change -> change.host == on && isRun(change))
                         .filter(VmChange::isNoticed)
                         .isPresent();
-        if (wasTakenAway && !on.spares(vm)) {
+        if (!on.spares(vm)) {
             List<VmChange> later = after(spec).stream()
                     .filter(change -> change.kind != Kind.STOP)
                     .toList();
-            judge(on, spec, later, "the hook of " + on.id + " admits " + spec);
+            judge(
+                    on,
+                    spec,
+                    wasTakenAway ? later : sinceLeaving(spec.disk(), later),
+                    "the hook of " + on.id + " admits " + spec);
         }
+    }
+
+    /**
+     * The changes that outdate the definition of a VM that was stopped on its host, or migrated away. An owner may
+     * start such a definition as long as the VM has not left its disk.
+     */
+    private static List<VmChange> sinceLeaving(SimImages.Image disk, List<VmChange> changes) {
+        int first = changes.size();
+        while (first > 0 && !changes.get(first - 1).spec.disk().equals(disk)) {
+            first--;
+        }
+        return changes.subList(first, changes.size());
     }
 
     /** Recovery has undefined the VM on the host. */
@@ -87,8 +103,8 @@ final class DefinitionWatch {
         boolean isStored = cell.hosts().stream()
                 .anyMatch(host -> recovery.domains(host).stored(vm).isPresent());
         boolean isPersistent = history.last(vm, DefinitionWatch::isRun)
-                .filter(run -> run.spec.persistent())
-                .isPresent();
+                .map(run -> run.spec.persistent())
+                .orElse(true);
         if (isPersistent
                 && !isStored
                 && history.last(vm, change -> change.kind == Kind.UNDEFINE).isEmpty()) {

@@ -1,6 +1,7 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.world.SimDiskPaths.Path;
 import java.time.Duration;
@@ -38,9 +39,9 @@ final class DiskStopWatch {
     private final SimCell cell;
     private final Map<Place, History> paths = new HashMap<>();
     private final Set<Place> justified = new HashSet<>();
-    /** The boot in which each host has last asked for its reset. */
-    private final Map<SimHost, Integer> resetBoots = new HashMap<>();
-    /** When each host has last done so. */
+    /** The incarnations whose agents have accepted a request of the disk watch for a reset. */
+    private final Set<Incarnation> resetLives = new HashSet<>();
+    /** When each host's disk watch has last made such a request. */
     private final Map<SimHost, Long> resetNs = new HashMap<>();
 
     int stops;
@@ -119,8 +120,12 @@ final class DiskStopWatch {
         }
     }
 
-    /** The disk watch asks for a reset. That needs every VM to hang, and no other such reset just before. */
-    void resetAsked(SimHost host) {
+    /**
+     * The disk watch asks for a reset. That needs every VM to hang, and no other such reset just before.
+     *
+     * @param request hands the request to the agent, which may refuse it
+     */
+    void resetAsked(SimHost host, Runnable request) {
         long nowNs = cell.time.nowNs();
         long lostNs = cell.disks.lostAfter.orElseThrow().toNanos();
         if (host.vms.all().stream().anyMatch(vm -> nowNs - of(host, vm).notWorseNs < lostNs - SLACK_NS)) {
@@ -133,12 +138,18 @@ final class DiskStopWatch {
                 > 1) {
             cell.oracle.broken("STOP", host.id + " resets itself for its disks just after another host");
         }
-        resetBoots.put(host, host.boots);
+        boolean wasLatched = host.isLatched();
+        request.run();
+        // An agent that pauses within this step stores its latch when it goes on.
+        boolean isPaused = host.agent.isUp() && !host.agent.isResponsive();
+        if (!wasLatched && (host.isLatched() || isPaused)) {
+            resetLives.add(host.tmpfs.life);
+        }
     }
 
-    /** Whether the host is being reset because none of its VMs has worked for {@code lostAfter}. */
+    /** Whether the host has latched for a reset because none of its VMs has worked for {@code lostAfter}. */
     boolean isBeingReset(SimHost host) {
-        return resetBoots.getOrDefault(host, 0) == host.boots;
+        return host.isLatched() && resetLives.contains(host.tmpfs.life);
     }
 
     /** That breaks the VMs as a stop does. */

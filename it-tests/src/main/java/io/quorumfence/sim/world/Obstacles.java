@@ -71,6 +71,22 @@ public final class Obstacles {
                 && !record.isBarred(host.id);
     }
 
+    /**
+     * What the newest beat of a host that is well should say and does not. The excuses for a dead or silent host read
+     * these flags, so they must not rest on the agent's word alone.
+     */
+    public Optional<String> missingInBeat(SimHost host) {
+        boolean mustEnd = cell.arms(host)
+                && host.keeper.isBounded()
+                && host.vms.all().stream().anyMatch(vm -> !host.spares(vm));
+        return beats(host)
+                .filter(beat -> beat.incarnation().equals(host.tmpfs.life))
+                .max(Comparator.comparingLong(Beat::sequence))
+                .map(beat -> !beat.vms().complete()
+                        ? "a complete list of its VMs"
+                        : mustEnd && !beat.terms().isEndEnforced() ? "the promise of its end" : null);
+    }
+
     public static boolean hasStorageMajority(SimCell cell) {
         long usable = cell.quorumStorages().stream().filter(one -> !one.isOld()).count();
         return 2 * usable > cell.quorumStorages().size();

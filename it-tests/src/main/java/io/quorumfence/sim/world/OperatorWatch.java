@@ -3,9 +3,11 @@ package io.quorumfence.sim.world;
 import io.quorumfence.config.Rejoin;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostEntry;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import java.util.HashSet;
 import java.util.Set;
@@ -27,6 +29,8 @@ public final class OperatorWatch {
     /** Hosts that take no VM before their release. */
     private final Set<SimHost> waiting = new HashSet<>();
 
+    private final Set<HostId> claimed = new HashSet<>();
+
     /** A mistake of theirs has come true: what follows is no promise. */
     public boolean excused;
 
@@ -38,11 +42,12 @@ public final class OperatorWatch {
         this.oracle = oracle;
     }
 
-    void event(SimHost by, JournalEvent event) {
-        if (event instanceof JournalEvent.DeathConfirmed e && e.overridesStorm()) {
-            overridden.add(e.life());
-        } else if (event instanceof JournalEvent.HostReleased) {
-            waiting.remove(by);
+    /** The host's agent takes this in. What it then reports of an operator's request does not count. */
+    void reaches(SimHost host, Observation observation) {
+        if (observation instanceof RequestObservation.ConfirmDeadAsked asked && asked.overridesStorm()) {
+            overridden.add(asked.life());
+        } else if (observation instanceof RequestObservation.ReleaseAsked && awaitsRelease(host)) {
+            waiting.remove(host);
         }
     }
 
@@ -62,9 +67,15 @@ public final class OperatorWatch {
         return mistaken.contains(host.tmpfs.life);
     }
 
-    /** Whether the host is configured to wait for its release, and has set the barrier for every VM. */
+    /** Whether the host waits for its release, and has a reason: it has latched in this boot, or was claimed. */
     boolean awaitsRelease(SimHost host) {
-        return host.config.rejoin() == Rejoin.OPERATOR && host.tmpfs.barriers.contains(EVERY_VM);
+        return host.config.rejoin() == Rejoin.OPERATOR
+                && host.tmpfs.barriers.contains(EVERY_VM)
+                && (host.tmpfs.latched > 0 || host.keeper.latched() > 0 || claimed.contains(host.id));
+    }
+
+    void claimed(HostId host) {
+        claimed.add(host);
     }
 
     void holds(long forNs) {

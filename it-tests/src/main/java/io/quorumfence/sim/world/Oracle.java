@@ -210,6 +210,9 @@ public final class Oracle {
 
     void applied(SimHost by, CellRecord record) {
         for (Claim claim : record.claims()) {
+            if (!claim.isOwnWord()) {
+                operators.claimed(claim.suspect());
+            }
             if (claim.stage() == ClaimStage.WITHDRAWN) {
                 withdrawnNs.putIfAbsent(claim.token(), cell.time.nowNs());
             }
@@ -258,8 +261,16 @@ public final class Oracle {
                 > 3 * by.config.deadlines().self().toNanos();
     }
 
+    /** {@link #mayIgnore} goes by the request's flag, so the flag must name the true sender. */
+    void sends(SimHost host, AckRequest request, boolean isByStandIn) {
+        if (request.standIn() != isByStandIn) {
+            broken("RULE27", "a request of " + host.id + " has the wrong stand-in flag");
+        }
+    }
+
     /** Rule 4 holds for a stand-in's requests too. */
     void standInAsks(SimHost host, AckRequest request) {
+        sends(host, request, true);
         if (request.terms().isEndEnforced() && !host.keeper.isBounded() && !host.resetting) {
             broken("RULE4", "the stand-in of " + host.id + " promises an end that its keeper does not have");
         }
@@ -278,7 +289,6 @@ public final class Oracle {
     }
 
     void event(SimHost host, JournalEvent event) {
-        operators.event(host, event);
         if (event instanceof JournalEvent.MailboxRaised e) {
             holds.raised(e.token());
         } else if (event instanceof JournalEvent.HostJoined) {
@@ -333,12 +343,18 @@ public final class Oracle {
         if (!sightings.isSeenSince(suspect.index, since, cell.time.nowNs())) {
             return;
         }
-        if (operators.isMistaken(suspect) && sightings.isSeenOnlyByNonVoters(suspect.index, cell.time.nowNs())) {
+        if (operators.isMistaken(suspect)
+                && sightings.isSeenOnlyBy(suspect.index, this::hasStandInWithoutVote, cell.time.nowNs())) {
             excuses.use(Limit.WRONG_CONFIRMATION, "fencing of " + suspect.id);
         } else {
             falseFences++;
             broken("I5", suspect.id + " is seen by a witness majority, yet " + by.id + ": " + how);
         }
+    }
+
+    private boolean hasStandInWithoutVote(int host) {
+        SimStandIn standIn = cell.host(host).standIn;
+        return standIn.isDue() && !standIn.isDueToVote();
     }
 
     /** What must hold at any time; asked now and then. */

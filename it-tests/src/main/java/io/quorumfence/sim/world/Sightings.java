@@ -5,6 +5,7 @@ import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Terms;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -202,17 +203,12 @@ public final class Sightings {
         return sorted[sorted.length - n];
     }
 
-    /** Whether it is silent on the storages, and each peer that hears it is a stand-in that does not vote. */
-    boolean isSeenOnlyByNonVoters(int host, long nowNs) {
+    /** Whether it is silent on the storages, and only such peers hear it. */
+    boolean isSeenOnlyBy(int host, IntPredicate peers, long nowNs) {
         return nowNs - newestOnStorages(host) > suspectNs
                 && IntStream.range(0, hosts)
                         .filter(by -> nowNs - heard[host][by] <= suspectNs)
-                        .allMatch(this::isNonVotingStandIn);
-    }
-
-    private boolean isNonVotingStandIn(int host) {
-        AckRequest word = lastWord[host];
-        return word != null && word.standIn() && !word.votes();
+                        .allMatch(peers);
     }
 
     /** Whether a witness has seen it without a gap of the suspicion time since then. */

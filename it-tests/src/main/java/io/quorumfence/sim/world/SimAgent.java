@@ -361,6 +361,7 @@ public final class SimAgent {
             return;
         }
         long now = host.nowNs();
+        host.cell.oracle.operators.reaches(host, observation);
         Step<AgentState> step = host.cell.step(core, before, observation, now);
         SimTap tap = host.cell.tap;
         if (tap != null) {

@@ -11,6 +11,7 @@ import io.quorumfence.agent.vmdisk.core.DiskSight;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
 import java.util.List;
 import java.util.Objects;
@@ -87,13 +88,19 @@ final class SimDiskWatch {
             cell.network.call(
                     host.index, peer.index, () -> cell.time.after(delayNs, () -> report(peer, report.report())));
         } else if (command instanceof DiskCommand.TellAgent tell) {
-            if (tell.observation() instanceof LocalObservation.DiskLost lost) {
-                cell.disks.oracle.asked(host, lost.vm());
-            } else if (tell.observation() instanceof LocalObservation.DisksHang) {
-                cell.disks.oracle.resetAsked(host);
-            }
-            host.agent.offer(tell.observation());
+            tell(tell.observation());
         }
+    }
+
+    private void tell(Observation observation) {
+        if (observation instanceof LocalObservation.DisksHang) {
+            cell.disks.oracle.resetAsked(host, () -> host.agent.offer(observation));
+            return;
+        }
+        if (observation instanceof LocalObservation.DiskLost lost) {
+            cell.disks.oracle.asked(host, lost.vm());
+        }
+        host.agent.offer(observation);
     }
 
     private void report(SimHost peer, PeerObservation.VmsReported report) {

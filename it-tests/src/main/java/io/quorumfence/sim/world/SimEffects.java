@@ -75,6 +75,7 @@ public final class SimEffects {
 
     private void peer(SimHost host, PeerCommand command) {
         if (command instanceof PeerCommand.SendAckRequest c) {
+            cell.oracle.sends(host, c.request(), false);
             cell.network.send(host, c);
         } else if (command instanceof PeerCommand.SendMessage c) {
             cell.network.send(host, c);

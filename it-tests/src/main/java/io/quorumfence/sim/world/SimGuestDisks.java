@@ -48,6 +48,7 @@ public final class SimGuestDisks {
     private static final String SECOND = ".second";
 
     private final SimHost host;
+    private final Map<VmId, DiskSource> sources = new HashMap<>();
     private final List<Runnable> held = new ArrayList<>();
     /** The runs that are paused on an error. */
     private final Map<VmId, Long> paused = new HashMap<>();
@@ -91,7 +92,8 @@ public final class SimGuestDisks {
 
     /** A disk that a script has put on a quorum storage shares that storage's faults. */
     Path pathOf(VmId vm) {
-        return pathOf(sourceOf(vm).name());
+        String placed = placedDisk(vm);
+        return placed == null ? path : pathOf(placed);
     }
 
     private Path pathOf(String disk) {
@@ -114,10 +116,19 @@ public final class SimGuestDisks {
     }
 
     private DiskSource sourceOf(VmId vm) {
-        return source(host.cell.hosts().stream()
-                .flatMap(any -> any.disks.pathOf(vm).stream())
-                .findFirst()
-                .orElse(HOME + vm));
+        String placed = placedDisk(vm);
+        return placed == null ? sources.computeIfAbsent(vm, any -> source(HOME + vm)) : source(placed);
+    }
+
+    /** Null unless a script has put the VM's disk on a quorum storage. */
+    private @Nullable String placedDisk(VmId vm) {
+        for (SimHost any : host.cell.hosts()) {
+            Optional<String> disk = any.disks.pathOf(vm);
+            if (disk.isPresent()) {
+                return disk.get();
+            }
+        }
+        return null;
     }
 
     private static DiskSource source(String name) {

@@ -151,8 +151,12 @@ public final class SimHost {
         return agent.isUp() && holdsLeaseAt(nowNs());
     }
 
+    boolean isLatched() {
+        return tmpfs.isLatched(keeper.latched());
+    }
+
     boolean holdsLeaseAt(long localNs) {
-        return tmpfs.joined && !tmpfs.isLatched(keeper.latched()) && localNs < tmpfs.leaseEndNs;
+        return tmpfs.joined && !isLatched() && localNs < tmpfs.leaseEndNs;
     }
 
     /** Its self-fence has reset it, or restarts its agent: no two within the cooldown. */

@@ -229,8 +229,10 @@ public final class SimPlanner {
         }
     }
 
+    /** The planner may still order a shutdown's migrations for some seconds after the host has gone off. */
     private boolean isEvacuation(RecoveryCommand.MigrateVm move) {
-        return !planner.catalog().isDrained(move.agent())
+        return cell.host(move.agent()).up
+                && !planner.catalog().isDrained(move.agent())
                 && !recovery.draining.contains(move.agent())
                 && planner.returns().stream()
                         .noneMatch(back -> back.state() == ReturnOutlook.State.RETURNING

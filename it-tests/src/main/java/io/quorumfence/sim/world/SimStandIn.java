@@ -334,8 +334,7 @@ public final class SimStandIn {
                 && host.agent.lockHolder() == 0
                 && agentRemarks
                 && !isOfRelease04
-                && brief != null
-                && brief.acknowledges()
+                && duty.isJoined()
                 && !host.config.reaction().shadow()
                 && host.holdsLeaseAt(host.nowNs());
     }

@@ -49,6 +49,10 @@ final class StandInDuty {
                 && record.counted().contains(host.id);
     }
 
+    boolean isJoined() {
+        return life != null && record != null && record.isJoined(host.id, life);
+    }
+
     Optional<CellRecord> record() {
         return Optional.ofNullable(record);
     }
