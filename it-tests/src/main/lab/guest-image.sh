@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes what a lab VM boots from: a Debian kernel and an initramfs whose only program is qf-guest.
 #
-#   guest-image.sh OUT QF_GUEST      writes OUT/vmlinuz and OUT/initrd
+#   guest-image.sh OUT QF_GUEST      writes OUT/vmlinuz, the same unpacked as OUT/vmlinux, and OUT/initrd
 #
 # The kernel comes from the distribution's package, unpacked, not installed; it is kept in the user's cache.
 set -euo pipefail
@@ -28,4 +28,5 @@ for module in $(in_order "$kernel" $MODULES | awk '!seen[$0]++'); do
     number=$((number + 1))
 done
 (cd "$tree" && find . | cpio -o -H newc --quiet) | gzip -1 >"$OUT/initrd"
-cp "$kernel/vmlinuz" "$OUT/vmlinuz"
+(flock 9 && { [ -e "$kernel/vmlinux" ] || unpack_kernel "$kernel/vmlinuz" "$kernel/vmlinux"; }) 9<"$kernel/vmlinuz"
+cp "$kernel"/vmlinu{x,z} "$OUT"

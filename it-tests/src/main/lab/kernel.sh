@@ -63,7 +63,8 @@ unpack_kernel() { # VMLINUZ VMLINUX
     sectors=$(od -An -t u1 -j 497 -N 1 "$1" | tr -d ' ')
     dd if="$1" bs=1M iflag=skip_bytes,count_bytes skip=$(((sectors + 1) * 512 + $(little_endian "$1" 584))) \
         count=$(($(little_endian "$1" 588) - 4)) status=none >"$2.packed"
-    xz -dc <"$2.packed" >"$2.new" 2>/dev/null || zstd -qdc <"$2.packed" >"$2.new" || die "cannot unpack $1"
+    xz -dc <"$2.packed" >"$2.new" 2>/dev/null || lz4 -qd <"$2.packed" >"$2.new" 2>/dev/null ||
+        zstd -qdc <"$2.packed" >"$2.new" || die "cannot unpack $1"
     rm "$2.packed"
     mv "$2.new" "$2"
 }

@@ -13,10 +13,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code qf lab run}: plays scenarios, one lab after the other. */
+/** {@code qf lab run}: plays scenarios, each in a lab of its own. */
 @Command(name = "run", description = "Play scenarios and judge them.", mixinStandardHelpOptions = true)
 final class RunCommand implements Callable<Integer> {
     private static final int STORAGES_MAX = 5;
+    private static final int JOBS_MAX = 16;
 
     @Parameters(arity = "1..*", paramLabel = "DIR", description = "Scenario folders, or folders of such.")
     private List<Path> folders = List.of();
@@ -41,6 +42,9 @@ final class RunCommand implements Callable<Integer> {
             description = "So many quorum storages instead of the scenarios' own.")
     private int storages;
 
+    @Option(names = "--jobs", paramLabel = "N", defaultValue = "1", description = "Run up to N labs at once.")
+    private int jobs;
+
     @Option(names = "--keep", description = "Leave the lab of a failed run up.")
     private boolean keep;
 
@@ -58,6 +62,9 @@ final class RunCommand implements Callable<Integer> {
         if (storages < 0 || storages > STORAGES_MAX) {
             throw new LabException("--storages is 1 to " + STORAGES_MAX + ", not " + storages);
         }
+        if (jobs < 1 || jobs > JOBS_MAX) {
+            throw new LabException("--jobs is 1 to " + JOBS_MAX + ", not " + jobs);
+        }
         Checkout checkout = Checkout.find();
         Path into = reports != null ? reports : checkout.home().resolve("target/lab-runs");
         ScenarioRunner runner = new ScenarioRunner(checkout, into, keep, storages, line -> {
@@ -65,10 +72,10 @@ final class RunCommand implements Callable<Integer> {
                 System.err.println(line);
             }
         });
-        return runner.run(folders, tier, repeat, again, this::show) ? 0 : 1;
+        return runner.run(folders, tier, repeat, again, jobs, this::show) ? 0 : 1;
     }
 
-    private void show(RunResult result) {
+    private synchronized void show(RunResult result) {
         System.out.println(json ? result.line() : words(result));
         System.out.flush();
         result.failures().forEach(failure -> System.err.println(result.scenario() + ": " + failure));

@@ -49,7 +49,7 @@ final class LabTls {
         String body = pem.replaceAll("-----[A-Z ]+-----", "").replaceAll("\\s", "");
         PrivateKey key = KeyFactory.getInstance("EC")
                 .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(body)));
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        KeyStore store = KeyStore.getInstance("JKS"); // PKCS12 would encrypt the key in memory, in 10,000 rounds
         store.load(null, NO_PASSWORD);
         store.setKeyEntry("lab", key, NO_PASSWORD, new X509Certificate[] {certificate("coordinator-lab.pem")});
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

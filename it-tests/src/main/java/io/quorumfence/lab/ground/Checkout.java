@@ -18,8 +18,15 @@ import java.util.stream.Stream;
  * @param packagedJvm whether agents and coordinators get the JVM options of their systemd units instead of small ones
  */
 public record Checkout(Path home, boolean released, boolean packagedJvm) {
-    private static final List<String> SMALL_JVM =
-            List.of("-Xmx160m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto");
+    /** Several JVMs start at once on few cores. Vert.x encrypts each TLS key in memory, by default in 10,000 rounds. */
+    private static final List<String> SMALL_JVM = List.of(
+            "-Xmx160m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-Xshare:auto",
+            "-XX:+UseTransparentHugePages",
+            "-Dkeystore.pkcs12.keyPbeIterationCount=1");
+
     private static final String CLASS_PATH = "qf.classpath";
     private static final Pattern HAZELCAST_FLAGS =
             Pattern.compile("<hazelcast\\.jvm\\.args>([^<]*)</hazelcast\\.jvm\\.args>");
@@ -100,7 +107,7 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
                 : home.resolve("host-agent/target/native");
     }
 
-    private String java() {
+    String java() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
@@ -131,11 +138,25 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
     /** The words that start the host agent, or one of its commands. */
     public List<String> agentCommand(String... arguments) {
         List<String> words = new ArrayList<>(agentJvm());
-        words.add("-XX:SharedArchiveFile=" + archive()); // nobody minds where there is none
+        words.add("-XX:SharedArchiveFile="
+                + agentClasses().current().orElse(archive())); // nobody minds where there is none
         words.add("-Dqf.native=" + hostPrograms());
         words.addAll(List.of("-cp", classPath("host-agent"), "io.quorumfence.agent.app.AgentMain"));
         words.addAll(List.of(arguments));
         return words;
+    }
+
+    ClassArchive agentClasses() {
+        return new ClassArchive(this, "host-agent");
+    }
+
+    ClassArchive coordinatorClasses() {
+        return new ClassArchive(this, "coordinator");
+    }
+
+    /** False in a test that names its own class path. */
+    boolean hasJars() {
+        return System.getProperty(CLASS_PATH) == null;
     }
 
     private Path archive() {
@@ -145,7 +166,8 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
     /** Makes the archive of classes that each host has from its package (quorumfence-classes.service), once a build. */
     public void archiveClasses() {
         Path jar = home.resolve("host-agent/target/host-agent.jar");
-        if (System.getProperty(CLASS_PATH) != null
+        if (!hasJars()
+                || agentClasses().current().isPresent()
                 || archive().toFile().lastModified() >= jar.toFile().lastModified()) {
             return;
         }
@@ -168,6 +190,7 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
     public List<String> coordinatorCommand(Path config) {
         List<String> words = new ArrayList<>(List.of(java()));
         words.addAll(packagedJvm ? unitOptions("coordinator") : SMALL_JVM);
+        coordinatorClasses().current().ifPresent(archive -> words.add("-XX:SharedArchiveFile=" + archive));
         words.addAll(List.of("-cp", classPath("coordinator"), "io.quorumfence.coordinator.app.CoordinatorMain"));
         words.addAll(List.of("--config", config.toString()));
         return words;
@@ -177,12 +200,13 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
     public List<String> cliCommand() {
         List<String> words = new ArrayList<>(List.of(java()));
         words.addAll(SMALL_JVM);
+        coordinatorClasses().current().ifPresent(archive -> words.add("-XX:SharedArchiveFile=" + archive));
         words.addAll(List.of("-cp", classPath("coordinator"), "io.quorumfence.coordinator.cli.Qf"));
         return words;
     }
 
     /** The class path of a module as the build left it; a test names its own, which has no jars yet. */
-    private String classPath(String module) {
+    String classPath(String module) {
         String named = System.getProperty(CLASS_PATH);
         if (named != null && !released) {
             return named;

@@ -56,7 +56,8 @@ public final class Coordinators {
     private void spawn(int number, Checkout build, List<String> before) {
         List<String> words = new ArrayList<>(before);
         words.addAll(Namespaces.network(machine(number)));
-        words.addAll(build.coordinatorCommand(home(number).resolve("coordinator.yaml")));
+        List<String> command = build.coordinatorCommand(home(number).resolve("coordinator.yaml"));
+        words.addAll(build.coordinatorClasses().recording(command, home(number)));
         String pid = lab.script("spawn", name(number), home(number).resolve("coordinator.log"))
                 .with(words.toArray())
                 .check("cannot start " + name(number));

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** Puts a build of the product on a lab host, as its package would. It stays across reboots. */
@@ -16,7 +17,8 @@ final class HostInstall {
 
     /** The host's supervisor runs this build from its next start of the agent on. */
     static void agent(Box box, Checkout build) {
-        String words = build.agentCommand("--config", "/etc/quorumfence/agent.yaml").stream()
+        List<String> command = build.agentCommand("--config", "/etc/quorumfence/agent.yaml");
+        String words = build.agentClasses().recording(command, Path.of("/run/qf-lab")).stream()
                 .map(word -> "'" + word + "'")
                 .collect(Collectors.joining(" "));
         Path fresh = box.control().resolve("agent-command.new");

@@ -281,6 +281,14 @@ public final class Lab implements Ground {
         }
     }
 
+    /** Lets later labs start faster. Call it after a scenario has passed. */
+    public void keepClassNames() {
+        checkout.agentClasses().keepRecording(boxes().get(boxes.size() - 1).control());
+        if (plan.coordinators() > 0) {
+            checkout.coordinatorClasses().keepRecording(dir.resolve("coord1"));
+        }
+    }
+
     /** Lets the lab live on when this process ends; {@code lab down} removes it. */
     public void keep() {
         Guard held = release();

@@ -35,6 +35,7 @@ public final class LabBoot {
         if (plan.has(LabPlan.Option.RELEASED)) {
             checkout.buildRelease(plan);
         }
+        together(List.of(checkout.agentClasses()::update, checkout.coordinatorClasses()::update));
         LabFiles files = new LabFiles(plan, checkout, dir, cgroup);
         files.writeIdentity();
         Path boxScript = checkout.scripts().resolve("box.sh");

@@ -9,6 +9,11 @@ public final class VmFiles {
     /** One place of 4096 bytes for each host, by its number. */
     static final int DISK_BYTES = 1 << 20;
 
+    /** Leaves out what takes an emulated processor longest and the guest does not use: tracing, BTF and IPv6. */
+    private static final String QUICK_BOOT = "noreplace-smp rodata=off initcall_blacklist=trace_eval_init,"
+            + "tracer_init_tracefs,cubictcp_register,bpf_prog_test_run_init,bpf_tcp_ca_kfunc_init,kfunc_init,"
+            + "bpf_key_sig_kfuncs_init,bpf_rstat_kfunc_init,btf_module_init,inet6_init,slab_sysfs_init";
+
     private VmFiles() {}
 
     public static void makeDisk(Path file) {
@@ -29,10 +34,10 @@ public final class VmFiles {
                   <vcpu>1</vcpu>
                   <os>
                     <type arch='x86_64' machine='pc'>hvm</type>
-                    <kernel>/qf-guest/vmlinuz</kernel>
+                    <kernel>/qf-guest/vmlinux</kernel>
                     <initrd>/qf-guest/initrd</initrd>
                     <cmdline>console=ttyS0 quiet nokaslr tsc=reliable no_timer_check mitigations=off \
-                cryptomgr.notests qf.host=%3$s qf.slot=%4$d</cmdline>
+                cryptomgr.notests %5$s qf.host=%3$s qf.slot=%4$d</cmdline>
                   </os>
                   <features><acpi/></features>
                   <on_crash>destroy</on_crash>
@@ -49,7 +54,7 @@ public final class VmFiles {
                     <memballoon model='none'/>
                   </devices>
                 </domain>
-                """.formatted(vm, uuid, host, LabPlan.indexOf(host));
+                """.formatted(vm, uuid, host, LabPlan.indexOf(host), QUICK_BOOT);
     }
 
     /** The same definition for every host, as recovery needs it: the guest reads its host from a second disk. */

@@ -53,7 +53,8 @@ final class ScenarioRun {
         this.progress = progress;
     }
 
-    RunResult run(Checkout checkout) {
+    /** @param booted runs before the first step, unless the boot fails */
+    RunResult run(Checkout checkout, Runnable booted) {
         long beganNs = System.nanoTime();
         timeline.listen(entry -> {
             if (isProgress.test(entry)) {
@@ -62,7 +63,7 @@ final class ScenarioRun {
         });
         try (LiveCell cell =
                 LiveCell.boot(scenario.plan(), checkout, timeline, line -> timeline.note("lab", "", line, ""))) {
-            return play(cell, beganNs);
+            return play(cell, booted, beganNs);
         } catch (LabException e) {
             failures.add("the lab: " + e.getMessage());
             RunResult result = result(Optional.empty(), -1, Map.of(), beganNs, Measures.NONE);
@@ -71,7 +72,7 @@ final class ScenarioRun {
         }
     }
 
-    private RunResult play(LiveCell cell, long beganNs) {
+    private RunResult play(LiveCell cell, Runnable booted, long beganNs) {
         Stage stage = new Stage(cell);
         try {
             if (scenario.namesOwnFiles()) {
@@ -80,6 +81,7 @@ final class ScenarioRun {
             cell.awaitJoined();
             cell.lab().letIdle(scenario.idle());
             cell.startFirst(scenario.vms());
+            booted.run();
             failures.addAll(new ScenarioPlay(stage).play(scenario.steps()));
         } catch (LabException e) {
             failures.add("before the first step: " + e.getMessage());
@@ -108,6 +110,9 @@ final class ScenarioRun {
         Measures measures = new Measures(Downtime.of(evidence.writes(), endNs), stage.usages());
         RunResult result = result(outcome.decision(), lostNs, findings, beganNs, measures);
         ReportFolder.write(result, evidence, timeline);
+        if (result.passed()) {
+            cell.lab().keepClassNames();
+        }
         if (keep && !result.passed()) {
             cell.lab().keep();
             progress.accept("the lab stays up: " + cell.lab().dir() + " (./qf lab down "

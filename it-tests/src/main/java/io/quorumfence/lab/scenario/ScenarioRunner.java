@@ -1,6 +1,7 @@
 package io.quorumfence.lab.scenario;
 
 import io.quorumfence.lab.ground.Checkout;
+import io.quorumfence.lab.ground.LabBoot;
 import io.quorumfence.lab.report.RunResult;
 import io.quorumfence.lab.watch.Timeline;
 import java.io.IOException;
@@ -10,12 +11,16 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Runs scenario folders one after the other. */
+/** Runs scenario folders, one after the other or several at once. */
 public final class ScenarioRunner {
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss");
 
@@ -24,6 +29,11 @@ public final class ScenarioRunner {
     private final boolean keep;
     private final int storages;
     private final Consumer<String> progress;
+
+    /** A boot fills two cores, so labs take turns for it. */
+    private final ReentrantLock bootTurn = new ReentrantLock(true);
+
+    private record Play(Scenario scenario, int repetition, String title, Path report) {}
 
     /**
      * @param reports below which each run gets a folder of its own
@@ -48,6 +58,15 @@ public final class ScenarioRunner {
      * @return whether all passed, at the second try where there was one
      */
     public boolean run(List<Path> folders, String tier, int repeat, boolean again, Consumer<RunResult> done) {
+        return run(folders, tier, repeat, again, 1, done);
+    }
+
+    /**
+     * The same with so many labs at once. Second tries come last, and each has the machine to itself.
+     *
+     * @param done called on any thread
+     */
+    public boolean run(List<Path> folders, String tier, int repeat, boolean again, int jobs, Consumer<RunResult> done) {
         List<Scenario> chosen = folders.stream()
                 .flatMap(ScenarioRunner::scenarioFolders)
                 .map(folder -> ScenarioReader.read(folder, storages))
@@ -58,29 +77,55 @@ public final class ScenarioRunner {
             throw new ScenarioException("no scenario.yaml in or below " + folders);
         }
         String stamp = STAMP.format(LocalDateTime.now(ZoneId.systemDefault()));
-        boolean passed = true;
+        Queue<Play> left = new ConcurrentLinkedQueue<>();
         for (Scenario scenario : chosen) {
+            checkout.builtFor(scenario.plan()); // now, because a build would starve the other labs
             for (int n = 1; n <= repeat; n++) {
+                String title = scenario.name() + (repeat > 1 ? " (" + n + " of " + repeat + ")" : "");
                 Path folder = reports.resolve(stamp).resolve(scenario.name() + (repeat > 1 ? "-" + n : ""));
-                progress.accept("== " + scenario.name() + (repeat > 1 ? " (" + n + " of " + repeat + ")" : ""));
-                RunResult result = play(scenario, n, folder);
-                done.accept(result);
-                if (again && !result.passed() && !result.violated()) {
-                    progress.accept(
-                            "== " + scenario.name() + " once more: a time limit on a busy machine, or a fault?");
-                    result = play(scenario, n, folder.resolveSibling(folder.getFileName() + "-again"));
-                    done.accept(result);
-                }
-                passed &= result.passed();
+                left.add(new Play(scenario, n, title, folder));
             }
         }
-        return passed;
+        Queue<Play> secondTries = new ConcurrentLinkedQueue<>();
+        Queue<RunResult> results = new ConcurrentLinkedQueue<>();
+        LabBoot.together(Collections.nCopies(jobs, () -> {
+            for (Play next = left.poll(); next != null; next = left.poll()) {
+                RunResult result = play(next, jobs > 1, done);
+                if (again && !result.passed() && !result.violated()) {
+                    secondTries.add(secondTry(next));
+                } else {
+                    results.add(result);
+                }
+            }
+        }));
+        secondTries.forEach(second -> results.add(play(second, false, done)));
+        return results.stream().allMatch(RunResult::passed);
+    }
+
+    private static Play secondTry(Play first) {
+        return new Play(
+                first.scenario,
+                first.repetition,
+                first.scenario.name() + " once more: a time limit on a busy machine, or a fault?",
+                first.report.resolveSibling(first.report.getFileName() + "-again"));
     }
 
     /** Every run is a lab of its own: the id is drawn when the scenario is read. */
-    private RunResult play(Scenario scenario, int n, Path folder) {
-        Scenario fresh = ScenarioReader.read(scenario.dir(), storages);
-        return new ScenarioRun(fresh, n, folder, keep, progress, entry -> true).run(checkout);
+    private RunResult play(Play play, boolean namesLines, Consumer<RunResult> done) {
+        Scenario fresh = ScenarioReader.read(play.scenario.dir(), storages);
+        Consumer<String> lines = namesLines ? line -> progress.accept(play.title + ": " + line) : progress;
+        bootTurn.lock();
+        try {
+            progress.accept("== " + play.title);
+            RunResult result = new ScenarioRun(fresh, play.repetition, play.report, keep, lines, entry -> true)
+                    .run(checkout, bootTurn::unlock);
+            done.accept(result);
+            return result;
+        } finally {
+            if (bootTurn.isHeldByCurrentThread()) {
+                bootTurn.unlock();
+            }
+        }
     }
 
     /**
@@ -90,7 +135,7 @@ public final class ScenarioRunner {
      */
     public RunResult runOne(Path folder, Predicate<Timeline.Entry> isProgress) {
         return new ScenarioRun(ScenarioReader.read(folder, storages), 1, reports, keep, progress, isProgress)
-                .run(checkout);
+                .run(checkout, () -> {});
     }
 
     /** Reads the scenarios without playing them; the names of those that can be played. */
