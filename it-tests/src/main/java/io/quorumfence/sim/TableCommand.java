@@ -1,7 +1,6 @@
 package io.quorumfence.sim;
 
 import io.quorumfence.sim.table.FaultTable;
-import io.quorumfence.sim.world.BadInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,12 +31,9 @@ final class TableCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (write && !only.pattern().isEmpty()) {
-            throw new BadInput("--write needs the whole table; leave out the pattern");
-        }
         Path root = SimCommands.MutantsIt.root();
-        FaultTable table = FaultTable.play(only, timeline ? Optional.of(System.out::println) : Optional.empty());
-        table.lines().forEach(System.out::println);
+        FaultTable table = FaultTable.play(
+                only, timeline ? Optional.of(System.out::println) : Optional.empty(), System.out::println);
         List<String> worse = table.worseThan(FaultTable.recorded(root));
         worse.forEach(line -> System.out.println("WORSE than recorded: " + line));
         if (write) {

@@ -5,6 +5,7 @@ import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.config.Profile;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.sim.world.ConfigChange;
@@ -17,6 +18,10 @@ import java.util.Map;
 public final class GuideSettings {
     /** What {@code qf cell init} sets. */
     public static final Duration LOST_AFTER = Duration.ofMinutes(3);
+
+    /** Likewise. */
+    public static final RecoverySettings.Moves MOVES =
+            new RecoverySettings.Moves(RecoverySettings.ReturnVms.MAINTENANCE, Duration.ofMinutes(10), true);
 
     private GuideSettings() {}
 

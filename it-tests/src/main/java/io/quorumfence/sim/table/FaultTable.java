@@ -20,17 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What each row has cost in each layout. Its text form, {@value #RESULTS}, names only the entries with harm. */
+/** What each row has cost in each layout. Its text form, {@value #RESULTS}, has a line for each entry. */
 public final class FaultTable {
     static final String RESULTS = "bench/fault-table.txt";
 
-    private static final String HEAD = "# Written by ./qf sim table --write. An entry that is not listed had no harm.";
-
-    private record Entry(Row row, Layout layout) {
-        String name() {
-            return row.name() + " " + layout;
-        }
-    }
+    private static final String HEAD = "# Written by ./qf sim table --write.";
+    static final String OK = "ok";
 
     /** By the entry's name. */
     private final Map<String, Set<Harm>> harms;
@@ -46,23 +41,35 @@ public final class FaultTable {
      * @param timeline gets the timeline of every run, which then run one after the other
      */
     public static FaultTable play(Pattern only, Optional<Consumer<String>> timeline) {
-        List<Entry> entries = Row.all().stream()
-                .flatMap(row -> Layout.ALL.stream().map(layout -> new Entry(row, layout)))
+        return play(only, timeline, line -> {});
+    }
+
+    /** The same, and tells each entry's line as soon as it is known, on any thread. */
+    public static FaultTable play(Pattern only, Optional<Consumer<String>> timeline, Consumer<String> done) {
+        List<Entry> entries = Entry.ALL.stream()
                 .filter(entry -> only.matcher(entry.name()).lookingAt())
                 .toList();
         if (entries.isEmpty()) {
             throw new BadInput("no entry of the table matches " + only);
         }
+        return play(entries, 0, timeline, done);
+    }
+
+    /** @param extraSeconds how long each run goes on after it has settled */
+    static FaultTable play(
+            List<Entry> entries, int extraSeconds, Optional<Consumer<String>> timeline, Consumer<String> done) {
         Map<String, Set<Harm>> harms = new ConcurrentSkipListMap<>();
+        FaultTable table = new FaultTable(harms);
         Queue<Entry> left = new ConcurrentLinkedQueue<>(entries);
         IntStream.range(0, timeline.isPresent() ? 1 : Runtime.getRuntime().availableProcessors())
                 .parallel()
                 .forEach(worker -> {
                     for (Entry entry = left.poll(); entry != null; entry = left.poll()) {
-                        harms.put(entry.name(), entry.row().play(entry.layout(), timeline));
+                        harms.put(entry.name(), entry.row().play(entry.layout(), extraSeconds, timeline));
+                        done.accept(table.line(entry.name()));
                     }
                 });
-        return new FaultTable(harms);
+        return table;
     }
 
     /** The results that a checkout has recorded. */
@@ -74,6 +81,7 @@ public final class FaultTable {
                 harms.put(
                         line.substring(0, colon),
                         Stream.of(line.substring(colon + 2).split(" "))
+                                .filter(word -> !word.equals(OK))
                                 .map(word -> Harm.valueOf(word.toUpperCase(Locale.ROOT)))
                                 .collect(Collectors.toCollection(TreeSet::new)));
             }
@@ -81,13 +89,17 @@ public final class FaultTable {
         return new FaultTable(harms);
     }
 
-    /** Records these results, and writes them into the manual. */
+    /** Records these results beside those of the entries that were not played, and writes all into the manual. */
     public void write(Path root) throws IOException {
+        FaultTable all = recorded(root);
+        all.harms.putAll(harms);
+        all.harms.keySet().retainAll(Entry.ALL.stream().map(Entry::name).collect(Collectors.toSet()));
         Files.write(
                 root.resolve(RESULTS),
-                Stream.concat(Stream.of(HEAD), lines().stream()).toList());
+                Stream.concat(Stream.of(HEAD), all.harms.keySet().stream().map(all::line))
+                        .toList());
         Path page = root.resolve(FailuresPage.PATH);
-        Files.writeString(page, FailuresPage.filled(Files.readString(page), this));
+        Files.writeString(page, FailuresPage.filled(Files.readString(page), all));
     }
 
     /** One line for each entry with harm. */
@@ -110,6 +122,10 @@ public final class FaultTable {
         return harm != Harm.UNSAFE && (recorded.contains(harm) || (harm == Harm.LATE && recorded.contains(Harm.DOWN)));
     }
 
+    boolean has(Entry entry) {
+        return harms.containsKey(entry.name());
+    }
+
     Set<Harm> of(Row row, Layout layout) {
         return of(new Entry(row, layout).name());
     }
@@ -119,6 +135,7 @@ public final class FaultTable {
     }
 
     private String line(String name) {
-        return name + ": " + of(name).stream().map(Harm::word).collect(Collectors.joining(" "));
+        String words = of(name).stream().map(Harm::word).collect(Collectors.joining(" "));
+        return name + ": " + (words.isEmpty() ? OK : words);
     }
 }

@@ -8,6 +8,8 @@ enum Harm {
     LATE,
     /** A VM was still down or hanging when the run ended. */
     DOWN,
+    /** A VM ran although an operator had stopped it or the cell, or it ran without its owner's edit. */
+    UNDONE,
     /** The cell stopped a VM that no fault had hit. */
     STOPPED,
     /** The oracle found a broken invariant. */

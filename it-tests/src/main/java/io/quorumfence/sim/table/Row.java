@@ -10,40 +10,53 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One fault, or one pair in either order.
+ * One fault or command, or one pair in either order.
  *
  * @param onOtherHost whether the second fault strikes another host than the first
  * @param resetsForHangs whether the cell has {@code selfFence.hangingDisks: reset}
  */
 record Row(List<TableFault> faults, boolean onOtherHost, boolean resetsForHangs) {
-    private static final List<Integer> GAPS = List.of(2, 40);
-    /** Longer than a lease and a proof, so that a stop which the last fault causes has happened. */
-    private static final int SETTLE_SECONDS = 30;
-    /** Longer than the lease of a lone host or {@code lostAfter}, with a failover and a boot. */
-    private static final int PATIENCE_SECONDS = 360;
+    /** Before the first fault is noticed, while its host is being fenced, and after the failover. */
+    private static final List<Integer> GAPS = List.of(2, 15, 40);
 
     /** The setting matters only where disks hang for longer than {@code lostAfter}. */
     static List<Row> all() {
         List<Row> rows = new ArrayList<>();
         Stream.of(TableFault.values()).forEach(fault -> rows.add(new Row(List.of(fault), false, false)));
         List<TableFault> paired = Stream.of(TableFault.values())
-                .filter(fault -> fault.kind != TableFault.Kind.SINGLE)
+                .filter(fault -> fault.kind == TableFault.Kind.HOST || fault.kind == TableFault.Kind.CELL)
                 .toList();
         for (TableFault one : paired) {
-            for (TableFault other : paired.subList(paired.indexOf(one), paired.size())) {
-                if (one != other) {
-                    rows.add(new Row(List.of(one, other), false, false));
-                }
-                if (one.kind == TableFault.Kind.HOST && other.kind == TableFault.Kind.HOST) {
-                    rows.add(new Row(List.of(one, other), true, false));
-                }
-            }
+            paired.subList(paired.indexOf(one), paired.size()).forEach(other -> addPair(rows, one, other));
         }
+        Stream.of(TableFault.values())
+                .filter(command -> command.kind == TableFault.Kind.COMMAND)
+                .forEach(command -> TableFault.BESIDE_COMMANDS.forEach(fault -> addPair(rows, command, fault)));
         return Stream.concat(
                         rows.stream(),
                         rows.stream()
                                 .filter(Row::pullsStorageCable)
                                 .map(row -> new Row(row.faults, row.onOtherHost, true)))
+                .toList();
+    }
+
+    private static void addPair(List<Row> rows, TableFault one, TableFault other) {
+        if (one != other) {
+            rows.add(new Row(List.of(one, other), false, false));
+        }
+        if (one.hasHost() && other.hasHost()) {
+            rows.add(new Row(List.of(one, other), true, false));
+        }
+    }
+
+    boolean hasCommand() {
+        return faults.get(0).kind == TableFault.Kind.COMMAND;
+    }
+
+    /** A command and a fault involve at most three hosts, so they are not played on five. */
+    List<Layout> layouts() {
+        return Layout.ALL.stream()
+                .filter(layout -> !hasCommand() || layout.hosts() <= 3)
                 .toList();
     }
 
@@ -64,7 +77,7 @@ record Row(List<TableFault> faults, boolean onOtherHost, boolean resetsForHangs)
     /** For the manual. */
     String text() {
         String text = faults.stream().map(fault -> fault.text).collect(Collectors.joining(" + "));
-        boolean areOnHosts = isPair() && faults.stream().allMatch(fault -> fault.kind == TableFault.Kind.HOST);
+        boolean areOnHosts = isPair() && faults.stream().allMatch(TableFault::hasHost);
         return Character.toUpperCase(text.charAt(0))
                 + text.substring(1)
                 + (!areOnHosts ? "" : onOtherHost ? ", on two hosts" : ", on one host")
@@ -77,15 +90,20 @@ record Row(List<TableFault> faults, boolean onOtherHost, boolean resetsForHangs)
                 .map(fault -> new Row(List.of(fault), false, resetsForHangs && fault == TableFault.STORAGE_CABLE));
     }
 
-    /** The harms of all orders and gaps together. */
-    Set<Harm> play(Layout layout, Optional<Consumer<String>> timeline) {
+    /**
+     * The harms of all orders and gaps together.
+     *
+     * @param extraSeconds how long each run goes on after it has settled
+     */
+    Set<Harm> play(Layout layout, int extraSeconds, Optional<Consumer<String>> timeline) {
         Set<Harm> harms = EnumSet.noneOf(Harm.class);
         List<TableFault> reversed = List.of(faults.get(faults.size() - 1), faults.get(0));
         for (List<TableFault> order :
                 isPair() ? Stream.of(faults, reversed).distinct().toList() : List.of(faults)) {
             for (int gap : isPair() ? GAPS : List.of(0)) {
-                Site site = new Site(layout, resetsForHangs, timeline.isPresent());
+                Site site = new Site(layout, resetsForHangs, fresh -> prepare(fresh, order), timeline.isPresent());
                 play(site, order, gap);
+                site.run(extraSeconds);
                 harms.addAll(site.vms.harms());
                 timeline.ifPresent(out -> {
                     out.accept("=== " + layout + " " + order + " " + gap + " s apart: " + site.vms.harms());
@@ -96,16 +114,23 @@ record Row(List<TableFault> faults, boolean onOtherHost, boolean resetsForHangs)
         return harms;
     }
 
+    private void prepare(Site site, List<TableFault> order) {
+        if (hasCommand()) {
+            site.operator.prepare(faults.get(0), site.cell.host(hostOf(order.indexOf(faults.get(0)))));
+        }
+    }
+
     private void play(Site site, List<TableFault> order, int gap) {
-        long overNs = 0;
         for (int i = 0; i < order.size(); i++) {
             site.run(i * gap);
-            order.get(i).strike.accept(site, site.cell.host(onOtherHost ? i : 0));
-            overNs = Math.max(overNs, site.cell.time.nowNs() + order.get(i).seconds * Site.SECOND);
+            order.get(i).strike.accept(site, site.cell.host(hostOf(i)));
+            site.settling.expectChange(order.get(i).seconds);
         }
-        site.cell.time.runUntil(overNs + SETTLE_SECONDS * Site.SECOND);
-        // Without the setting, only a reset for another reason ends such a hang, and that is over sooner.
-        site.await(
-                pullsStorageCable() && !resetsForHangs ? SETTLE_SECONDS : PATIENCE_SECONDS, () -> site.vms.down() == 0);
+        site.settle();
+    }
+
+    /** The index of the host that the first or the second fault strikes. */
+    private int hostOf(int position) {
+        return onOtherHost ? position : 0;
     }
 }

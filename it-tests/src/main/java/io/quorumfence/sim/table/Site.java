@@ -8,14 +8,14 @@ import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.SimPlanner;
 import io.quorumfence.sim.world.SimRecovery;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 final class Site {
     static final long SECOND = 1_000 * SimCell.MILLI;
     static final int VMS_PER_HOST = 3;
+    static final int BOOT_SECONDS = 120;
     static final int MANAGEMENT = 0;
     static final int STORAGE = 1;
 
@@ -35,17 +36,24 @@ final class Site {
 
     private static final long FOR_GOOD = Long.MAX_VALUE / 4;
     private static final long LOOK_NS = SECOND / 4;
+    private static final int LONGEST_RUN_SECONDS = 3_600;
 
     final SimCell cell;
     final VmLog vms;
-    private final SimRecovery recovery;
+    final SimRecovery recovery;
+    final Operator operator;
+    final Settling settling;
     private final Map<SimHost, SimPlanner> coordinators = new LinkedHashMap<>();
-    private final Set<SimHost> withoutFeed = new HashSet<>();
+    /** Names a host once for each fault that has cut its feed. */
+    private final List<SimHost> withoutFeed = new ArrayList<>();
+
     private final int[] stalls;
     private final int[][] unplugged;
     private int managementOutages;
+    private int waits;
 
-    Site(Layout layout, boolean resetsForHangs, boolean tracing) {
+    /** @param preparation runs once the VMs do, 8 s before the first fault */
+    Site(Layout layout, boolean resetsForHangs, Consumer<Site> preparation, boolean tracing) {
         cell = new SimCell(GuideSettings.configs(layout.hosts(), false, layout.hasBmcs()), 42, tracing);
         stalls = new int[cell.size()];
         unplugged = new int[cell.size()][2];
@@ -55,16 +63,19 @@ final class Site {
         cell.failedStarts = 0;
         cell.powerOnAll();
         run(6);
-        cell.bootFloorNs = 120 * SECOND;
+        cell.bootFloorNs = BOOT_SECONDS * SECOND;
         recovery = new SimRecovery(cell);
+        recovery.moves = GuideSettings.MOVES;
         recovery.owners.setups = vm -> SimOwners.Setup.PLAIN;
         for (SimHost host : cell.hosts()) {
             host.sshOpen = true;
             host.vms.heardEnds = 1;
-            IntStream.range(0, VMS_PER_HOST)
-                    .forEach(vm -> host.adopt(new VmId(new UUID(8, 10L * (host.index + 1) + vm))));
+            IntStream.range(0, VMS_PER_HOST).forEach(number -> host.adopt(vm(host, number)));
         }
-        vms = new VmLog(cell, host -> stalls[host.index] > 0);
+        vms = new VmLog(cell, recovery, host -> stalls[host.index] > 0);
+        settling = new Settling(cell, vms);
+        operator = new Operator(this);
+        preparation.accept(this);
         cell.disks.resetsHosts = resetsForHangs;
         cell.disks.turnOn(Optional.of(GuideSettings.LOST_AFTER));
         look();
@@ -72,7 +83,14 @@ final class Site {
         cell.gated = true;
     }
 
+    /** One of the VMs that the host has at first. */
+    static VmId vm(SimHost host, int number) {
+        return new VmId(new UUID(8, 10L * (host.index + 1) + number));
+    }
+
     private void look() {
+        // A reset that was under way must not boot a host that has no power.
+        withoutFeed.forEach(host -> host.powerOff("it has no feed"));
         for (SimHost host : cell.hosts()) {
             if (host.up && !host.isFrozen() && host.index < COORDINATORS) {
                 coordinators.computeIfAbsent(host, booted -> recovery.startCoordinator(host.index));
@@ -91,6 +109,36 @@ final class Site {
         Optional.ofNullable(coordinators.remove(host)).ifPresent(SimPlanner::kill);
     }
 
+    Optional<SimPlanner> lastCoordinator() {
+        return coordinators.values().stream()
+                .filter(coordinator -> coordinator.planner().isCurrent())
+                .reduce((earlier, later) -> later);
+    }
+
+    boolean runs(SimPlanner coordinator) {
+        return coordinators.containsValue(coordinator);
+    }
+
+    /** Runs until the result can no longer change. */
+    void settle() {
+        if (!await(LONGEST_RUN_SECONDS, () -> !cell.oracle.violations.isEmpty() || (settling.isOver() && waits == 0))) {
+            cell.oracle.broken("I7", "the cell has not come to rest within an hour");
+        }
+    }
+
+    /** Acts as soon as it is so. The run does not end before. */
+    void waitFor(BooleanSupplier so, Runnable action) {
+        if (so.getAsBoolean()) {
+            after(0, action);
+        } else {
+            waits++;
+            cell.time.after(LOOK_NS, () -> {
+                waits--;
+                waitFor(so, action);
+            });
+        }
+    }
+
     void run(int seconds) {
         cell.run(seconds * 1_000L);
     }
@@ -104,6 +152,7 @@ final class Site {
     }
 
     void after(int seconds, Runnable action) {
+        settling.expectChange(seconds);
         cell.time.after(seconds * SECOND, action);
     }
 
@@ -130,13 +179,22 @@ final class Site {
         switchOff(host);
         withoutFeed.add(host);
         silenceBmcs();
-        keepOff(host);
     }
 
-    /** A reset that was under way must not boot a host that has no power. */
-    private void keepOff(SimHost host) {
-        host.powerOff("it has no feed");
-        after(1, () -> keepOff(host));
+    /** The host boots when its feed returns. */
+    void cutFeed(SimHost host, int seconds) {
+        cutFeed(host);
+        after(seconds, () -> {
+            withoutFeed.remove(host);
+            silenceBmcs();
+            switchOn(host);
+        });
+    }
+
+    void switchOn(SimHost host) {
+        if (!withoutFeed.contains(host)) {
+            cell.power.switchOn(host);
+        }
     }
 
     void hangKernel(SimHost host) {

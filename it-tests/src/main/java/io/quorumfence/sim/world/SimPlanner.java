@@ -229,9 +229,9 @@ public final class SimPlanner {
         }
     }
 
-    /** The planner may still order a shutdown's migrations for some seconds after the host has gone off. */
+    /** The planner may still order a shutdown's migrations for some seconds after the host has stopped waiting. */
     private boolean isEvacuation(RecoveryCommand.MigrateVm move) {
-        return cell.host(move.agent()).up
+        return !cell.host(move.agent()).tmpfs.isShuttingDown
                 && !planner.catalog().isDrained(move.agent())
                 && !recovery.draining.contains(move.agent())
                 && planner.returns().stream()
