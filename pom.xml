@@ -358,7 +358,7 @@
                 <arguments>
                   <argument>-c</argument>
                   <!-- A relative path, because make cannot take one with spaces. -->
-                  <argument>if [ -f src/main/native/Makefile ]; then exec make -s -C src/main/native OUT=../../../target/native; fi</argument>
+                  <argument>if [ -f src/main/native/Makefile ]; then exec make -s -j2 -C src/main/native OUT=../../../target/native; fi</argument>
                 </arguments>
               </configuration>
             </execution>

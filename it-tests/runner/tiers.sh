@@ -3,21 +3,45 @@
 
 # shellcheck source=report.sh
 . "$root/it-tests/runner/report.sh"
+# shellcheck source=parts.sh
+. "$root/it-tests/runner/parts.sh"
 
-phases=()     # one line of the summary each
-maven_size=() # how many modules and JVMs run at once
+phases=()      # one line of the summary each
+maven_size=()  # how many modules and JVMs run at once
+side_by_side=2 # how many labs, and how many Mavens
+beside=()      # the arguments of the second Maven
+
+built_tests=(-Dsurefire.failIfNoSpecifiedTests=false -Dmaven.main.skip compile surefire:test)
+concurrent=(-Djunit.jupiter.execution.parallel.enabled=true) # for the classes that ask for it
+
+# Sets the caller's tier, shard and shards.
+read_test_options() {
+  local named="" share
+  while (($#)); do
+    case $1 in
+      --quick | --extended | --all)
+        [ "${named:=$1}" = "$1" ] || fail "$EX_USAGE" "test takes $named or $1, not both"
+        tier=${1#--}
+        ;;
+      --shard=*) share=${1#*=} ;;
+      --shard) share=${2:-} && shift $(($# > 1)) ;;
+      *) fail "$EX_USAGE" "test knows --quick, --extended, --all and --shard, not '$1'" ;;
+    esac
+    shift
+  done
+  tier=${tier/all/nightly}
+  [ -n "${share+given}" ] || return 0
+  [ "$tier" = nightly ] || fail "$EX_USAGE" "--shard needs --all"
+  if [[ $share =~ ^0*([1-9][0-9]{0,5})/0*([1-9][0-9]{0,5})$ ]] && ((BASH_REMATCH[1] <= BASH_REMATCH[2])); then
+    shard=${BASH_REMATCH[1]} shards=${BASH_REMATCH[2]}
+  else
+    fail "$EX_USAGE" "--shard takes I/N with I from 1 to N, such as 2/4, not '$share'"
+  fi
+}
 
 run_test() {
-  local tier=ci word
-  for word; do
-    case $word in
-      --quick | --extended | --all) ;;
-      *) fail "$EX_USAGE" "test knows --quick, --extended and --all, not '$word'" ;;
-    esac
-    [ "$word" = "$1" ] || fail "$EX_USAGE" "test takes $1 or $word, not both"
-    tier=${word#--}
-    tier=${tier/all/nightly}
-  done
+  local tier=ci shard=1 shards=1
+  read_test_options "$@"
   pin_environment
   size_for_machine
   mkdir -p "$target"
@@ -54,8 +78,10 @@ size_for_machine() {
   maven_size=(-T 2) # the coordinator's tests run while the agent's tests wait
   if (($(nproc) == 1)); then
     maven_size=(-T 1 -Dtest.jvms=1)
+    side_by_side=1
   elif (($(memory_mib) < 6144)); then
     maven_size=(-T 1 -Dtest.jvms=2)
+    side_by_side=1
   fi
   (($(memory_mib) >= 6144)) || maven_size+=(-Dtest.young=256m)
 }
@@ -95,14 +121,13 @@ test_quick() {
 
 test_ci() {
   if phase build maven -T 2 -Dquick -DskipTests package; then
-    phase tests run_classes ci || true
+    phase tests run_tier ci || true
     if [ -z "$QF_NO_LAB" ]; then
       phase "failover in the lab" run_scenarios ci "$root/it-tests/scenarios" || true
     else
-      # Maven's last line has no end.
-      printf '\nfallback: the failover runs on loopback, without real VMs (%s)\n' "$QF_NO_LAB" >>"$log"
+      printf 'fallback: the failover runs on loopback, without real VMs (%s)\n' "$QF_NO_LAB" >>"$log"
       phase "failover on loopback" \
-        run_classes nightly -Dtest=LoopbackDemoTest -Dsurefire.failIfNoSpecifiedTests=false || true
+        run_classes nightly -Dtest=LoopbackDemoTest || true
     fi
   fi
   finish
@@ -110,9 +135,9 @@ test_ci() {
 
 test_extended() {
   if phase "build with lint and format checks" maven -T 2 -Dqf.test.tier=extended -DskipTests verify; then
-    phase "extended tests" run_classes extended || true
+    phase "extended tests" run_tier extended || true
     if [ -z "$QF_NO_LAB" ]; then
-      phase "lab scenarios" run_scenarios extended "$root/it-tests/scenarios" || true
+      phase "lab scenarios" run_scenarios extended "$root/it-tests/scenarios" --jobs "$side_by_side" || true
     else
       phases+=("lab scenarios: skipped ($QF_NO_LAB)")
     fi
@@ -120,87 +145,64 @@ test_extended() {
   finish
 }
 
+# run_tier TIER
+# The simulator's tests only compute, and only they repay the optimising compiler. So they share one JVM, which has a
+# low priority and takes the processor time that the other tests leave while they wait.
+run_tier() {
+  local simulator beside=()
+  if [ "$side_by_side" = 1 ]; then
+    run_classes "$1"
+    return
+  fi
+  simulator=$(printf '%s,' io/quorumfence/sim/{,campaign/,script/,table/,world/}'*Test')CoreStateLawTest
+  beside=(-Dquick "-Dqf.test.tier=$1" "${concurrent[@]}" -Dtest.jvms=1 -DtempDir=surefire-simulator -Dtest="$simulator"
+    "${built_tests[@]}")
+  # shellcheck disable=SC2016 # a property of the POM
+  run_classes "$1" '-DargLine.jvm=${argLine.brief}' -Dtest="*Test,*Properties,!${simulator//,/,!}"
+}
+
 # run_classes TIER [OPTION...]
 # Tests the build that is there. A module's failure does not keep the later modules from being tested.
 run_classes() {
-  maven "${maven_size[@]}" --fail-never -Dquick "-Dqf.test.tier=$1" "${@:2}" -Dmaven.main.skip compile surefire:test
+  maven "${maven_size[@]}" --fail-never -Dquick "-Dqf.test.tier=$1" "${@:2}" "${built_tests[@]}"
 }
 
-# The parts are the build, each test class that mentions the nightly tier, all other classes, and each scenario.
-test_nightly() {
-  local tree record failed=() earlier=0 now=0 classes class others='*Test,*Properties' scenario
-  local tests=(maven -Dquick -Dqf.test.tier=nightly -Dsurefire.failIfNoSpecifiedTests=false package)
-  tree=$(tree_digest)
-  record=$target/qf-passed/$tree-$(id -u) # without root, many tests are skipped
-  mkdir -p "$target/qf-passed"
-  mapfile -t classes < <(grep -rlis --include='*Test.java' nightly "$root"/*/src/test | sed 's,.*/java/,,' | sort -u)
-  for class in "${classes[@]}"; do others+=",!$class"; done
-  run_part build maven -DskipTests verify
-  if [ "${#failed[@]}" = 0 ]; then
-    build # the jars may be those of another tree
-    run_part tests "${tests[@]}" -Dtest="$others"
-    for class in "${classes[@]}"; do run_part "$class" "${tests[@]}" -Dtest="$class"; done
-    for scenario in "$root"/it-tests/scenarios/*/; do
-      run_part "scenario $(basename "$scenario")" run_scenarios nightly "${scenario%/}"
-    done
-  fi
-  summarise "${phases[@]}" "parts: $now passed now, $earlier earlier on this tree, ${#failed[@]} failed" \
-    "${failed[@]}" "to run every part again, delete target/qf-passed"
-  [ "${#failed[@]}" = 0 ]
+# Runs Maven with these arguments, and at the same time with those in "beside". Their lines stay whole.
+# The two form a pipeline, through which nothing flows, because a background job would ignore Ctrl-C.
+start_mavens() {
+  {
+    { [ "${#beside[@]}" = 0 ] || nice -n 15 mvn -B -ntp "${beside[@]}" 2>&1 | whole_lines >&8; } |
+      { mvn -B -ntp "$@" </dev/null 2>&1 | whole_lines; }
+  } 8>&1
 }
 
-# run_part NAME COMMAND...: uses the variables of test_nightly.
-run_part() {
-  local name=$1
-  shift
-  if grep -qsxF -- "$name" "$record"; then
-    earlier=$((earlier + 1))
-    return
-  fi
-  progress "part: $name"
-  trap 'exit 130' INT # Maven handles Ctrl-C itself, and the shell would then go on to the next part
-  if "$@"; then
-    [ "$(tree_digest)" = "$tree" ] || fail 1 "files changed during the part '$name'; run ./qf test --all again"
-    printf '%s\n' "$name" >>"$record"
-    now=$((now + 1))
-  else
-    failed+=("FAILED: $name")
-  fi
-}
-
-# Names and contents of all files, except what builds, editors and redirected output leave behind.
-tree_digest() (
-  cd "$root" || exit
-  find qf pom.xml ./*.md .mvn .ci ./*/ \
-    \( -name target -o -name lab-runs -o -name node_modules -o -name __pycache__ -o -path '*/.*' \) -prune \
-    -o -type f -print0 2>/dev/null | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c1-16 || true
-)
+whole_lines() { grep -a --line-buffered ''; }
 
 maven() {
-  local mode=(--fail-at-end) before
+  local mode=(--fail-at-end) before mavens=$((${#beside[@]} ? 2 : 1))
   [[ " $* " != *" --fail-never "* ]] || mode=()
   before=$(wc -c <"$log")
   : >"$target/qf.stamp.new"
   (
     flock 9
-    cd "$root" && mvn -B -ntp "${mode[@]}" "$@" 9>&- 2>&1 | tee -a "$log" | follow_maven
+    cd "$root" && start_mavens "${mode[@]}" "$@" 9>&- | tee -a "$log" | follow_maven
   ) 9>"$target/qf.lock" || return 1
   # With --fail-never, Maven's exit code says nothing.
-  grep -aq '^\[INFO\] BUILD SUCCESS' < <(tail -c "+$((before + 1))" "$log") || return 1
+  (($(tail -c "+$((before + 1))" "$log" | grep -ac '^\[INFO\] BUILD SUCCESS') >= mavens)) || return 1
   [ "${CI:-false}" = false ] ||
     find "$root"/*/target -name 'TEST-*.xml' -newer "$target/qf.stamp.new" -exec "$root/.ci/check-skips" {} + ||
     return 1
   [[ " $* " = *" surefire:test "* ]] || mv "$target/qf.stamp.new" "$target/qf.stamp"
 }
 
-# run_scenarios TIER FOLDER
+# run_scenarios TIER FOLDER [OPTION...]
 # The lab must hear of it when we are told to stop: it has namespaces and mounts to take down.
 run_scenarios() {
   local child code=0 class=io.quorumfence.lab.LabMain
   has_main it-tests "$class" || { say "it-tests has no $class"; return "$EX_UNAVAILABLE"; }
   prepare_java it-tests "$class"
   export QF_LAB_SLACK=${QF_LAB_SLACK:-5s} # the result must not depend on this machine's speed
-  "${java_command[@]}" lab run "$2" --tier "$1" --again --json 2> >(follow_lab) >>"$target/qf-lab.json" &
+  "${java_command[@]}" lab run "${@:2}" --tier "$1" --again --json 2> >(follow_lab) >>"$target/qf-lab.json" &
   child=$!
   trap 'kill -TERM "$child" 2>/dev/null; wait "$child"; exit 143' TERM INT
   wait "$child" || code=$?

@@ -1,11 +1,14 @@
 package io.quorumfence.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.launcher.StandInCheckout.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,7 +71,7 @@ class LauncherTest {
         Run run = checkout.qf("test", "--fast");
 
         assertThat(run.exitCode()).isEqualTo(64);
-        assertThat(run.err()).containsExactly("qf: test knows --quick, --extended and --all, not '--fast'");
+        assertThat(run.err()).containsExactly("qf: test knows --quick, --extended, --all and --shard, not '--fast'");
     }
 
     @Test
@@ -272,6 +275,18 @@ class LauncherTest {
         assertThat(checkout.callsOf("java")).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-Dtest=io/quorumfence/sim/", "!io/quorumfence/sim/"})
+    void onTwoCoresAFailureOfEitherMavenFailsTheRun(String argument) {
+        checkout.tool("nproc", "echo 2");
+        assertThat(checkout.qf("test").exitCode()).isZero();
+        assumeTrue(checkout.callsOf("mvn").size() == 3, "skipped: this machine has less than 6 GiB of memory");
+
+        checkout.tool("mvn", "[[ $* = *'" + argument + "'* ]] && r=FAILURE; echo \"[INFO] BUILD ${r:-SUCCESS}\"");
+
+        assertThat(checkout.qf("test").out()).anyMatch(line -> line.startsWith("tests: FAILED"));
+    }
+
     @Test
     void anErrorOfMavenItselfIsShownWithoutItsGeneralAdvice() {
         String cause = "[ERROR] Failed to execute goal on project p: Could not resolve dependencies -> [Help 1]";
@@ -327,16 +342,68 @@ class LauncherTest {
         Run failed = checkout.qf("test", "--all");
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(failed.out())
-                .contains("parts: 1 passed now, 4 earlier on this tree, 1 failed", "FAILED: scenario b");
+                .contains("parts: 1 passed now, 4 passed earlier, 1 failed, 1 left", "FAILED: scenario b");
 
         checkout.tool("java", "");
         assertThat(checkout.qf("test", "--all").out())
-                .contains("parts: 1 passed now, 5 earlier on this tree, 0 failed");
+                .contains("parts: 1 passed now, 5 passed earlier, 0 failed, 0 left");
         assertThat(checkout.callsOf("mvn")).hasSize(3);
 
         Files.writeString(checkout.source("host-agent"), "class A { int changed; }");
         assertThat(checkout.qf("test", "--all").out())
-                .contains("parts: 6 passed now, 0 earlier on this tree, 0 failed");
+                .contains("parts: 6 passed now, 0 passed earlier, 0 failed, 0 left");
+    }
+
+    @Test
+    void testAllRepeatsOnlyThePartsThatReadAChangedFile() throws IOException {
+        checkout.addNightlyParts();
+        checkout.append("it-tests/src/test/java/p/tla/ModelTest.java", "@Nightly");
+        assertThat(left()).hasSize(7);
+        assertThat(left()).isEmpty();
+
+        checkout.append("README.md", "more");
+        assertThat(left()).containsExactly("tests");
+        checkout.append("docs/guide/install.md", "more");
+        assertThat(left()).containsExactly("tests", "p/SlowTest.java");
+        checkout.append("it-tests/scenarios/b/scenario.yaml", "hosts: 2");
+        assertThat(left()).containsExactly("tests", "scenario b");
+        checkout.append("it-tests/src/test/tla/Lease.tla", "more");
+        assertThat(left()).containsExactly("build", "tests", "p/tla/ModelTest.java");
+        checkout.append("host-agent/src/main/java/A.java", "more");
+        assertThat(left()).hasSize(6).doesNotContain("p/tla/ModelTest.java");
+        checkout.append("pom.xml", "more");
+        assertThat(left()).hasSize(7);
+    }
+
+    @Test
+    void theShardsTogetherRunEveryPartOnce() throws IOException {
+        checkout.addNightlyParts();
+
+        assertThat(left("--shard", "2/2")).containsExactly("tests", "scenario a", "scenario c");
+        assertThat(left("--shard=1/2")).containsExactly("build", "p/SlowTest.java", "scenario b");
+        assertThat(left()).isEmpty();
+        assertThat(checkout.callsOf("java")).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"--shard 1/2", "--all --shard", "--all --shard 0/2", "--all --shard 3/2", "--shard=x --all"})
+    void aBadShardIsRefusedInOneLine(String options) {
+        Run run = checkout.qf(("test " + options).split(" "));
+
+        assertThat(run.exitCode()).isEqualTo(64);
+        assertThat(run.err()).singleElement().asString().startsWith("qf: --shard ");
+    }
+
+    /** Runs {@code test --all}, and returns the parts that it named as left when it began. */
+    private List<String> left(String... options) {
+        Run run = checkout.qf(
+                Stream.concat(Stream.of("test", "--all"), Stream.of(options)).toArray(String[]::new));
+        assertThat(run.exitCode()).as("%s", run.err()).isZero();
+        return run.out().stream()
+                .filter(line -> line.startsWith("left: "))
+                .map(line -> line.substring("left: ".length()))
+                .toList();
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,8 @@ final class StandInCheckout {
             }
             Files.copy(launcher, root.resolve("qf"), StandardCopyOption.COPY_ATTRIBUTES);
             Files.createDirectories(root.resolve("it-tests/runner"));
-            for (String script : List.of("it-tests/runner/tiers.sh", "it-tests/runner/report.sh")) {
+            for (String name : List.of("tiers.sh", "parts.sh", "report.sh")) {
+                String script = "it-tests/runner/" + name;
                 Files.copy(launcher.resolveSibling(script), root.resolve(script));
             }
             probes("exit 0");
@@ -53,6 +55,7 @@ final class StandInCheckout {
         }
         installed("");
         user(0);
+        tool("nproc", "echo 1"); // so that the machine's size does not decide how many Mavens run
         tool("apt-get", "");
         tool("java", "exit \"${JAVA_EXIT:-0}\"");
         builds("io/quorumfence/lab/LabMain", "io/quorumfence/coordinator/cli/Qf");
@@ -69,6 +72,12 @@ final class StandInCheckout {
         for (String name : List.of("a", "b", "c")) {
             Files.createDirectories(root.resolve("it-tests/scenarios").resolve(name));
         }
+    }
+
+    /** Adds a line to a file of the checkout, which need not exist. */
+    void append(String path, String line) throws IOException {
+        Files.createDirectories(root.resolve(path).getParent());
+        Files.writeString(root.resolve(path), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     Path report(String module) {
@@ -183,9 +192,7 @@ final class StandInCheckout {
             Files.createDirectories(tools);
             Path file = tools.resolve(name);
             Files.writeString(
-                    file,
-                    "#!/bin/bash\n{ printf '%s ' \"${0##*/}\"; printf '[%s]' \"$@\"; echo; } >>\"$CALLS\"\n" + body
-                            + "\n");
+                    file, "#!/bin/bash\necho \"${0##*/} $(printf '[%s]' \"$@\")\" >>\"$CALLS\"\n" + body + "\n");
             if (!file.toFile().setExecutable(true)) {
                 throw new IllegalStateException("cannot make executable: " + file);
             }

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the scripts of src/test/kernel, each in a Linux kernel that is both NFS server and client. */
 class SingleKernelTest {
+    @Extended
     @Test
     void lanesWorkOnKernelNfsAndABlockDevice() {
         boot("bookworm", "lanes.py");

@@ -3,6 +3,7 @@ package io.quorumfence.agent.natives;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumfence.testkit.Extended;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short seeded run of the libFuzzer program, which begins with every stored input. {@code ./qf fuzz} runs longer. */
+@Extended
 class FuzzTest {
     private static final String SOURCES = "src/test/fuzz";
 

@@ -204,10 +204,17 @@ final class Rest {
                         budgetNs + fencingNs(host),
                         () -> obstacles.ofLiving(host),
                         () -> "")));
-        obstacles.members().filter(obstacles::isWell).forEach(host -> obstacles
-                .missingInBeat(host)
-                .ifPresent(missing -> debts.add(
-                        new Debt(null, host.id + " does not publish " + missing, budgetNs, obstacles::ofCell, () -> ""))));
+        obstacles
+                .members()
+                .filter(obstacles::isWell)
+                .forEach(host -> obstacles
+                        .missingInBeat(host)
+                        .ifPresent(missing -> debts.add(new Debt(
+                                null,
+                                host.id + " does not publish " + missing,
+                                budgetNs,
+                                obstacles::ofCell,
+                                () -> ""))));
         return debts;
     }
 

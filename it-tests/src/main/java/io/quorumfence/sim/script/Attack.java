@@ -41,7 +41,7 @@ public record Attack(String name, String what, Supplier<String> script) {
         return Stream.concat(ofFencing(), ofRecovery()).flatMap(List::stream).toList();
     }
 
-    private static Stream<List<Attack>> ofFencing() {
+    static Stream<List<Attack>> ofFencing() {
         return Stream.of(
                 LeaseAttacks.all(),
                 RestartAttacks.all(),
@@ -90,7 +90,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 LateBeatAttacks.all());
     }
 
-    private static Stream<List<Attack>> ofRecovery() {
+    static Stream<List<Attack>> ofRecovery() {
         return Stream.of(
                 RecoveryAttacks.all(),
                 ReturnAttacks.all(),

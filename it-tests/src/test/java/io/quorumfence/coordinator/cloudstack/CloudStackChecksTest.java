@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.coordinator.app.Coordinator;
-import io.quorumfence.coordinator.cli.Qf;
+import io.quorumfence.coordinator.cli.InProcessQf;
 import io.quorumfence.coordinator.config.CloudStackSettings;
 import io.quorumfence.coordinator.config.ConfigReader;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
@@ -82,12 +82,7 @@ class CloudStackChecksTest {
     }
 
     private static Command.Output qf(Coordinator coordinator, String... words) {
-        Command.Output said = Command.of(
-                        Path.of(System.getProperty("java.home"), "bin/java"), "-XX:TieredStopAtLevel=1")
-                .with("-cp", System.getProperty("java.class.path"), Qf.class.getName())
-                .with((Object[]) words)
-                .with("--coordinator", "http://127.0.0.1:" + coordinator.port())
-                .run();
+        Command.Output said = InProcessQf.run(coordinator.port(), words);
         assertThat(said.out() + said.err()).doesNotContain(API_KEY, SECRET_KEY);
         return said;
     }

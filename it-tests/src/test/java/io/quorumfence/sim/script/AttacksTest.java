@@ -2,8 +2,11 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -12,10 +15,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The schedules that broke earlier drafts, H1 to H19, each against the production core. That each goes red without its
  * guard is shown by the mutants that name it.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class AttacksTest {
     private static final int ROLLS = "nightly".equals(System.getProperty("qf.test.tier")) ? 40 : 1;
 
-    private static void holds(String attack) {
+    static void holds(String attack) {
         for (int roll = 0; roll < ROLLS; roll++) {
             assertThat(Attack.named(attack).play(roll))
                     .as("replay with: ./qf sim attack " + attack + " --roll " + roll)
@@ -25,7 +29,8 @@ class AttacksTest {
 
     /** Schedules beside H1 to H19: found by seeds and by taking guards out. What each shows is its own line. */
     static Stream<Arguments> others() {
-        return Attack.all().stream()
+        return Attack.ofFencing()
+                .flatMap(List::stream)
                 .filter(attack -> !attack.name().matches("H\\d+.*"))
                 .map(attack -> Arguments.arguments(attack.name(), attack.what()));
     }
@@ -41,7 +46,8 @@ class AttacksTest {
         long tests = java.util.Arrays.stream(AttacksTest.class.getDeclaredMethods())
                 .filter(method -> method.isAnnotationPresent(Test.class))
                 .count();
-        assertThat(Attack.all()).hasSize((int) (tests - 1 + others().count()));
+        assertThat(Attack.all()).hasSize((int)
+                (tests - 1 + others().count() + RecoveryAttacksTest.scripts().count()));
         assertThat(Attack.all()).extracting(Attack::name).doesNotHaveDuplicates();
     }
 

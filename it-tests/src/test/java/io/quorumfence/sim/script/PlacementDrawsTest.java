@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.testkit.Extended;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** More drawn cells than {@link AttacksTest} plays. {@code -Dqf.sim.rolls} sets their number. */
 @Extended
+@Execution(ExecutionMode.CONCURRENT)
 class PlacementDrawsTest {
     @ParameterizedTest
     @ValueSource(

@@ -15,6 +15,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.testkit.Extended;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Placement against a search that tries every assignment, on small random cells that are nearly full. */
+@Extended
 class ExhaustivePlacementTest {
     private static final int CELLS = Integer.getInteger("qf.placement.cells", 4_000);
 
