@@ -82,9 +82,9 @@ public final class Obstacles {
         return beats(host)
                 .filter(beat -> beat.incarnation().equals(host.tmpfs.life))
                 .max(Comparator.comparingLong(Beat::sequence))
-                .map(beat -> !beat.vms().complete()
-                        ? "a complete list of its VMs"
-                        : mustEnd && !beat.terms().isEndEnforced() ? "the promise of its end" : null);
+                .filter(beat ->
+                        !beat.vms().complete() || (mustEnd && !beat.terms().isEndEnforced()))
+                .map(beat -> beat.vms().complete() ? "the promise of its end" : "a complete list of its VMs");
     }
 
     public static boolean hasStorageMajority(SimCell cell) {
