@@ -28,5 +28,5 @@ for module in $(in_order "$kernel" $MODULES | awk '!seen[$0]++'); do
     number=$((number + 1))
 done
 (cd "$tree" && find . | cpio -o -H newc --quiet) | gzip -1 >"$OUT/initrd"
-(flock 9 && { [ -e "$kernel/vmlinux" ] || unpack_kernel "$kernel/vmlinuz" "$kernel/vmlinux"; }) 9<"$kernel/vmlinuz"
+(flock 9 && { [ -e "$kernel/vmlinux" ] || unpack_kernel "$kernel/vmlinuz" "$kernel/vmlinux"; }) 9<"$kernel"
 cp "$kernel"/vmlinu{x,z} "$OUT"
