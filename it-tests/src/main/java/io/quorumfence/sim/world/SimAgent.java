@@ -363,11 +363,11 @@ public final class SimAgent {
         long now = host.nowNs();
         host.cell.oracle.operators.reaches(host, observation);
         Step<AgentState> step = host.cell.step(core, before, observation, now);
+        state = step.next(); // before the tap, which may offer the next observation
         SimTap tap = host.cell.tap;
         if (tap != null) {
             tap.stepped(host, observation, now, step);
         }
-        state = step.next();
         movedNs = now;
         host.cell.steps++;
         if (!step.events().isEmpty()) {
