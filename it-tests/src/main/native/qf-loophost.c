@@ -32,7 +32,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define WORDS 32
+#define WORDS 64
 #define PROCESSES 65536
 
 struct process {
