@@ -299,17 +299,38 @@ public final class Catalog {
 
     /** The host that has changed the VM, or may have, in a way that this replica does not know. */
     public Optional<HostId> isBehind(VmId vm) {
-        long run = vm(vm).map(VmEntry::run).orElse(0L);
-        long edit = vm(vm).map(VmEntry::edit).orElse(0L);
-        return announced
-                .find(vm)
-                .filter(change -> change.run() > run || (change.run() == run && change.edit() > edit))
-                .map(Change::by)
-                .or(() -> omitted.since(0).stream()
-                        .filter(gap -> gap.stamp() > reached(gap.host()) && gap.stamp() > Math.max(run, edit))
-                        .map(Progress::host)
-                        .findFirst())
-                .or(() -> mayHaveRerunOlder(vm, run));
+        Change change = announced.find(vm).orElse(null);
+        if (change != null && !has(change)) {
+            return Optional.of(change.by());
+        }
+        long known = Math.max(vm(vm).map(VmEntry::stamp).orElse(0L), change == null ? 0 : change.stamp());
+        return omitted.since(0).stream()
+                .filter(gap -> gap.stamp() > reached(gap.host()) && gap.stamp() > known)
+                .map(Progress::host)
+                .findFirst()
+                .or(() -> mayHaveRerunOlder(vm, lastRun(vm)));
+    }
+
+    /** The change of a stopped VM is in its author's copy, whose version then exceeds the change's stamp. */
+    private boolean has(Change change) {
+        long run = lastRun(change.vm());
+        return change.run() < run
+                || (change.run() == run
+                        && (change.edit() <= vm(change.vm()).map(VmEntry::edit).orElse(0L)
+                                || stored(change.vm())
+                                        .on(change.by())
+                                        .filter(copy -> copy.run() == run && copy.version() > change.stamp())
+                                        .isPresent()));
+    }
+
+    /** The stamp up to which the host's beats have spoken of its changes without naming their VMs. */
+    public long omitted(HostId host) {
+        return omitted.find(host).map(Progress::stamp).orElse(0L);
+    }
+
+    /** The stamp up to which every member has had the host's changes. */
+    public long settled(HostId host) {
+        return spread(host).toAll();
     }
 
     /** A host that never heard of the VM's last change may have restarted the VM without it. */
@@ -354,11 +375,9 @@ public final class Catalog {
                 .or(() -> Optional.ofNullable(entry.machine()).map(Machine::hold));
     }
 
-    /** The same for a stopped VM. A definition that was written after the missing changes is in no doubt. */
+    /** The same for a stopped VM. */
     public Optional<Machine.Hold> hold(VmId vm, StoredVm.Copy copy) {
-        return copy.version() > newestStamp(vm)
-                ? Optional.ofNullable(copy.machine().hold())
-                : hold(StoredVm.entry(vm, copy, VmEntry.State.STOPPED));
+        return hold(StoredVm.entry(vm, copy, VmEntry.State.STOPPED));
     }
 
     /** A stamp that no known change of the VM exceeds, nor any that it may have missed. */
