@@ -19,6 +19,9 @@ final class MarkTail {
     /** Never 0, so that the element behind the separator is never nil. */
     private static final long FORM = 1;
 
+    /** In place of a mark's edit. Older agents read the settled stamp as the mark of a VM that does not exist. */
+    private static final long SETTLED = -1;
+
     private MarkTail() {}
 
     /** The elements for these marks, at most {@code room} of them. */
@@ -33,7 +36,11 @@ final class MarkTail {
             tail.add(inverted(mark.vm().value()));
             tail.add(new UUID(mark.run(), mark.edit()));
         }
-        return tail;
+        if (marks.settled() > 0 && tail.size() + 2 <= room) {
+            tail.add(inverted(NIL));
+            tail.add(new UUID(marks.settled(), SETTLED));
+        }
+        return tail.size() == FIXED && kept.omitted() == 0 ? List.of() : tail;
     }
 
     /** How many of a list's elements are VMs. Of three nil UUIDs in a row, the first is a VM. */
@@ -56,14 +63,16 @@ final class MarkTail {
             return BeatMarks.NONE;
         }
         List<BeatMarks.Mark> marks = new ArrayList<>();
-        for (int i = FIXED; i < tail.size(); i += 2) {
+        UUID last = tail.get(tail.size() - 1);
+        boolean hasSettled = tail.get(tail.size() - 2).equals(inverted(NIL)) && last.getLeastSignificantBits() == SETTLED;
+        for (int i = FIXED; i < tail.size() - (hasSettled ? 2 : 0); i += 2) {
             UUID version = tail.get(i + 1);
             marks.add(new BeatMarks.Mark(
                     new VmId(inverted(tail.get(i))),
                     version.getMostSignificantBits(),
                     version.getLeastSignificantBits()));
         }
-        return new BeatMarks(marks, head.getLeastSignificantBits());
+        return new BeatMarks(marks, head.getLeastSignificantBits(), hasSettled ? last.getMostSignificantBits() : 0);
     }
 
     private static boolean isNil(List<UUID> elements, int index) {

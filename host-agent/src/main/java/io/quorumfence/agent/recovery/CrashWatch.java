@@ -1,7 +1,9 @@
 package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.recovery.VmEntry;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +36,9 @@ final class CrashWatch implements Runnable {
             String name = entry.profile().name();
             if (!host.forced().isFenced(entry.vm()) && host.hypervisor().hasCrashed(name)) {
                 LOG.warn("recovery: VM {} ({}) has crashed while libvirt does not answer", name, entry.vm());
-                host.replica().run(core -> core.crashedUnattended(entry));
+                List<Definition.SealedFile> firmware =
+                        host.hypervisor().readAgain(host.replica().call(core -> core.publishedFirmware(entry.vm())));
+                host.replica().run(core -> core.crashedUnattended(entry, firmware));
             }
         }
     }

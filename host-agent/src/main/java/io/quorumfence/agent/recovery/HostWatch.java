@@ -6,7 +6,6 @@ import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
@@ -97,7 +96,7 @@ final class HostWatch implements Runnable {
         events.release();
         while (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNs) < limitMs
                 && !replica.call(core ->
-                        scannedFromNs - askedNs > 0 && core.catalog().marks().equals(BeatMarks.NONE))) {
+                        scannedFromNs - askedNs > 0 && core.catalog().isPublished())) {
             Thread.sleep(20);
         }
     }
@@ -185,6 +184,10 @@ final class HostWatch implements Runnable {
         boolean isSaved = stored.filter(Hypervisor.Stored::saved).isPresent();
         boolean mayBeShutdown = !isFenced
                 && end.filter(how -> isSaved || how != Hypervisor.End.MOVED).isPresent();
-        return new Scan.Ending(end, isFenced, mayBeShutdown && forced.checkShutdown());
+        return new Scan.Ending(
+                end,
+                isFenced,
+                mayBeShutdown && forced.checkShutdown(),
+                hypervisor.readAgain(replica.call(core -> core.publishedFirmware(vm))));
     }
 }

@@ -66,12 +66,16 @@ public final class RecoveryAgent {
     private static final long LOAD_WAIT_MS = 3_000;
     private static final long SAVE_RETRY_NS = TimeUnit.SECONDS.toNanos(10);
 
+    /** In the run directory. If the catalog is gone and this file is not, an operator has deleted the catalog. */
+    private static final String KEPT = "catalog-kept";
+
     private final Spec spec;
     private final CorePermits permits;
     private final Replica replica;
     private final Executor threads = Threads.queueing("recovery", Threads.ONE_PER_DISK);
     private final Executor calls = Threads.queueing("recovery-calls", 1);
     private final AtomicBoolean isEnabled = new AtomicBoolean();
+    private final AtomicBoolean hasHeardMarks = new AtomicBoolean();
     private volatile long commitLimitMiB = Long.MAX_VALUE;
     private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
     private final CompletableFuture<Boolean> known = new CompletableFuture<>();
@@ -178,9 +182,17 @@ public final class RecoveryAgent {
         return replica.marks();
     }
 
-    /** Takes what another host's beat says about its catalog. Does not block. */
+    /** Takes what a host's beat says about its catalog. Does not block. */
     public void heard(HostId host, BeatMarks marks) {
         replica.heard(host, marks);
+        if (!isEnabled.get() && !hasHeardMarks.getAndSet(true)) {
+            // The cell keeps a catalog, and libvirt's autostart will not wait for a coordinator to say so.
+            threads.execute(() -> {
+                if (!Files.exists(spec.run().resolve(KEPT))) {
+                    enable();
+                }
+            });
+        }
     }
 
     /** Refuses a start from a definition that is out of date. May block for some seconds after the agent's start. */
@@ -370,6 +382,11 @@ public final class RecoveryAgent {
 
     private void keepOnDisk() {
         ReplicaFiles files = new ReplicaFiles(spec.catalog(), replica);
+        try {
+            Files.write(spec.run().resolve(KEPT), new byte[0]);
+        } catch (IOException e) {
+            LOG.warn("recovery cannot write to {}: {}", spec.run(), Causes.of(e));
+        }
         while (true) {
             try {
                 files.load();

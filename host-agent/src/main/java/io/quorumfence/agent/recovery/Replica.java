@@ -39,7 +39,7 @@ final class Replica {
         long before = catalog.sequence();
         heard.forEach((host, said) -> {
             heard.remove(host, said);
-            core.catalog().merge(Bundle.of(Catalog.Sync.of(host, said)));
+            core.catalog().heard(host, said);
         });
         try {
             return step.apply(core);
@@ -82,7 +82,8 @@ final class Replica {
 
     /** Takes no lock, so that a heartbeat never waits for recovery. The next call merges the marks. */
     void heard(HostId host, BeatMarks said) {
-        heard.put(host, said);
+        // This host's first new beat may follow its last old one before the next call, and says less.
+        heard.merge(host, said, (old, now) -> now.settled() < old.settled() ? old : now);
     }
 
     /** As of the latest {@link #updateMarks}. Takes no lock. */

@@ -1,13 +1,11 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.StorageObservation;
 import io.quorumfence.model.recovery.BeatMarks;
-import io.quorumfence.model.recovery.Catalog;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -47,17 +45,17 @@ final class SimMarks {
 
     private void read(SimHost host, SimStorage storage, HostId author, Slot<Beat> slot) {
         Tail tail = slot.value().map(on(storage)::get).orElse(null);
-        if (tail == null || author.equals(host.id)) {
+        if (tail == null) {
             return;
         }
         SimRecoveryAgent agent = recovery.agent(host);
         if (!tail.marks.equals(BeatMarks.NONE)) {
             agent.present().ifPresent(process -> {
-                process.core.catalog().merge(Bundle.of(Catalog.Sync.of(author, tail.marks)));
+                process.core.catalog().heard(author, tail.marks);
                 agent.save(process);
             });
         }
-        if (tail.isSteady) {
+        if (tail.isSteady && !author.equals(host.id)) {
             recovery.history.beatRead(host, host.cell.host(author), tail.begunNs);
         }
     }

@@ -34,6 +34,22 @@ public final class Phrases {
         return constant.toString().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
+    /** How the disks of two definitions differ, such as "A writes path /a, and B writes path /b". */
+    public static String differentDisks(String one, List<String> disks, String other, List<String> otherDisks) {
+        List<String> mine = without(disks, otherDisks);
+        List<String> theirs = without(otherDisks, disks);
+        if (mine.isEmpty() && theirs.isEmpty()) {
+            return "both write the same disks";
+        }
+        return mine.isEmpty() || theirs.isEmpty()
+                ? "only " + (mine.isEmpty() ? other : one) + " writes " + some(mine.isEmpty() ? theirs : mine)
+                : one + " writes " + some(mine) + ", and " + other + " writes " + some(theirs);
+    }
+
+    private static List<String> without(List<String> all, List<String> others) {
+        return all.stream().filter(item -> !others.contains(item)).toList();
+    }
+
     /** "3.2 s". */
     public static String seconds(long ms) {
         return String.format(Locale.ROOT, "%.1f s", ms / 1000.0);

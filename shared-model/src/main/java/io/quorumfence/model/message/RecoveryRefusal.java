@@ -34,7 +34,7 @@ public enum RecoveryRefusal implements RefusalCode {
     CATALOG_BEHIND(
             "catalog-behind",
             "A host changed the VM and failed before the other hosts had the change.",
-            "Boot that host, or define the VM as it last was on any host."),
+            "Boot that host, or define the VM as it last was with qf vm edit VM --force."),
     BLOCK_JOB(
             "block-job",
             "The VM's host failed during a block job, which may have switched its disk.",
@@ -137,8 +137,8 @@ public enum RecoveryRefusal implements RefusalCode {
             "Remove the cause, and start it again."),
     DEFINITIONS_DIFFER(
             "definitions-differ",
-            "Hosts have differing definitions of the stopped VM, and none is known to be the latest.",
-            "Compare them with qf vm dumpxml VM --from HOST. Then give --from HOST to qf vm start or qf vm migrate."),
+            "The VM has differing definitions, and none is known to be the latest.",
+            "Run qf explain vm VM, which shows how their disks differ and names the command that chooses one."),
     NOT_STOPPED(
             "not-stopped", "The VM cannot be stopped now.", "Remove the cause that the detail names, and try again."),
     GUEST_STOPPING(

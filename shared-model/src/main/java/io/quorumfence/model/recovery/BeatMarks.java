@@ -10,9 +10,15 @@ import java.util.List;
  * @param newest the newest change first
  * @param omitted the stamp of the newest unconfirmed change that is not listed; 0 if all are listed. Below 0, only
  *     {@link #rerunUpTo reruns} are left out, and a release that does not know them takes it for 0
+ * @param settled every member has had this host's changes up to this stamp. One that lacks them has lost a part of its
+ *     catalog. 0 from an older agent
  */
-public record BeatMarks(List<Mark> newest, long omitted) {
+public record BeatMarks(List<Mark> newest, long omitted, long settled) {
     public static final BeatMarks NONE = new BeatMarks(List.of(), 0);
+
+    public BeatMarks(List<Mark> newest, long omitted) {
+        this(newest, omitted, 0);
+    }
 
     public BeatMarks {
         newest = List.copyOf(newest);
@@ -37,6 +43,7 @@ public record BeatMarks(List<Mark> newest, long omitted) {
         }
         return new BeatMarks(
                 newest.subList(0, count),
-                Math.max(Math.abs(omitted), newest.get(count).stamp()));
+                Math.max(Math.abs(omitted), newest.get(count).stamp()),
+                settled);
     }
 }

@@ -46,12 +46,13 @@ final class Holds {
 
     String wayOut(Machine.Hold hold, VmEntry entry) {
         String remedy = switch (hold.code()) {
+            case StoredDoubt.DIFFERS -> StoredDoubt.CHOICE;
             case Machine.Hold.OVERLAY -> RecoveryRefusal.NEWER_OVERLAY.remedy();
             case Machine.Hold.UNDEFINED ->
                 "If it was deleted, run qf vm forget VM. If not, run qf vm retry VM --force.";
             default ->
-                "Boot HOST, or define the VM as it last was on any host. To start it from the last known definition,"
-                        + " which can lose data, run qf vm retry VM --force.";
+                "Boot HOST, or define the VM as it last was with qf vm edit VM --force. To start it from the last"
+                        + " known definition, which can lose data, run qf vm retry VM --force.";
         };
         return Remedies.filled(
                 remedy,

@@ -4,32 +4,48 @@ import io.quorumfence.coordinator.core.Remedies;
 import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
-import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.StoredVm;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** Why an operator has to decide which definition of a stopped VM counts. Reason and next step are sentences. */
 public record StoredDoubt(String code, String reason, String nextStep) {
+    static final String DIFFERS = "definitions-differ";
+
+    /** For a host whose libvirt has another definition than the catalog. */
+    static final String CHOICE = "To choose the catalog's, run qf vm define VM --force on HOST. To choose the other,"
+            + " add its file in /etc/libvirt/qemu to that command.";
+
     public static Optional<StoredDoubt> differing(VmId vm, List<StoredVm.Copy> latest) {
         if (latest.size() < 2 || !StoredVm.differ(latest)) {
             return Optional.empty();
         }
-        boolean isSameXml =
-                latest.stream().map(StoredVm.Copy::digest).distinct().count() == 1;
-        String name = latest.get(0).profile().name();
+        StoredVm.Copy first = latest.get(0);
+        Optional<String> disks = latest.stream()
+                .filter(other -> !other.digest().equals(first.digest()))
+                .map(other -> Phrases.differentDisks(
+                        "that on " + first.host(),
+                        first.machine().disks(),
+                        "that on " + other.host(),
+                        other.machine().disks()))
+                .max(Comparator.comparingInt(String::length));
         return Optional.of(new StoredDoubt(
-                RecoveryRefusal.DEFINITIONS_DIFFER.code(),
+                DIFFERS,
                 Phrases.list(latest.stream()
                                 .map(copy -> copy.host().value())
                                 .sorted()
                                 .toList())
-                        + " have differing " + (isSameXml ? "UEFI variables or TPM states" : "definitions")
-                        + " of it, and none is known to be the latest.",
+                        + " have differing " + (disks.isEmpty() ? "UEFI variables or TPM states" : "definitions")
+                        + " of it, and none is known to be the latest"
+                        + disks.map(how -> "; " + how).orElse("") + ".",
                 Remedies.filled(
-                        RecoveryRefusal.DEFINITIONS_DIFFER.remedy(), null, List.of(new VmRef(vm.toString(), name)))));
+                        "Compare them with qf vm dumpxml VM --from HOST."
+                                + " Then give --from HOST to qf vm start or qf vm migrate.",
+                        null,
+                        List.of(new VmRef(vm.toString(), first.profile().name())))));
     }
 
     public static Optional<StoredDoubt> held(Catalog catalog, VmId vm, StoredVm.Copy copy) {
@@ -38,12 +54,17 @@ public record StoredDoubt(String code, String reason, String nextStep) {
                         hold.code(),
                         "Its definition may be out of date: " + hold.why() + ".",
                         Remedies.filled(
-                                hold.code().equals(Machine.Hold.UNDEFINED)
-                                        ? "If it was deleted, run qf vm forget VM --definition."
-                                                + " If not, run qf vm start VM --force."
-                                        : "Boot HOST. To use the last known definition, which can lose data,"
-                                                + " run qf vm start VM --force.",
+                                remedy(hold),
                                 catalog.isBehind(vm).orElse(copy.host()),
                                 List.of(new VmRef(vm.toString(), copy.profile().name())))));
+    }
+
+    private static String remedy(Machine.Hold hold) {
+        return switch (hold.code()) {
+            case DIFFERS -> CHOICE;
+            case Machine.Hold.UNDEFINED ->
+                "If it was deleted, run qf vm forget VM --definition. If not, run qf vm start VM --force.";
+            default -> "Boot HOST. To use the last known definition, which can lose data, run qf vm start VM --force.";
+        };
     }
 }

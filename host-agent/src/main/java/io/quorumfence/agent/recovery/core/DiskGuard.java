@@ -167,6 +167,11 @@ public final class DiskGuard {
         return true;
     }
 
+    /** The images of the VM's start that {@link #admit} has let pass. */
+    Optional<List<Part>> admittedImages(VmId vm) {
+        return Optional.ofNullable(admitted.get(vm)).map(one -> one.start.machine()).map(Machine::parts);
+    }
+
     /** libvirt has ended the VM's qemu on this host, or has given its start up. */
     public void released(VmId vm, long nowNs) {
         releasedNs.put(vm, nowNs);

@@ -46,10 +46,15 @@ public final class HostCatalog {
     private final StoredCopies copies;
     private long recordVersion;
 
+    /** The stamp of this host's newest change, as far as this process has made it or has read it in an old beat. */
+    private long ownStamp;
+
+    private boolean hasFetched;
+
     HostCatalog(HostId self, List<HostId> peers) {
         this.self = self;
         this.peers = List.copyOf(peers);
-        copies = new StoredCopies(self, catalog, this::leastStamp);
+        copies = new StoredCopies(self, catalog, this::leastStamp, this::announceStored);
     }
 
     StoredCopies copies() {
@@ -128,6 +133,8 @@ public final class HostCatalog {
     public void fetched(Catalog.Changes changes) {
         Optional.ofNullable(changes.sync()).ifPresent(sync -> {
             catalog.merge(sync);
+            hasFetched = true;
+            advance();
             // Both this host and the peer have these changes, and at most one of the two made them.
             List<Catalog.Spread> spread = sync.reached().stream()
                     .map(row -> new Catalog.Spread(
@@ -135,6 +142,56 @@ public final class HostCatalog {
                     .toList();
             catalog.merge(new Sync(List.of(), List.of(), List.of(), spread));
         });
+    }
+
+    /** Takes the marks of a beat. This host's own last beat tells it of changes that its disk no longer has. */
+    public void heard(HostId host, BeatMarks marks) {
+        catalog.merge(Sync.of(host, marks));
+        // This host has confirmed those changes, so it lacks them only if it has gone back in time.
+        if (marks.settled() > catalog.reached(host)) {
+            catalog.merge(new Sync(List.of(), List.of(), List.of(new Progress(host, marks.settled()))));
+        }
+        if (host.equals(self)) {
+            marks.newest().forEach(mark -> ownStamp = Math.max(ownStamp, mark.stamp()));
+        }
+    }
+
+    /** A host that has lost changes of its own must not say that it has them all, until a peer has sent its catalog. */
+    private void advance() {
+        if (ownStamp > 0 && (hasFetched || catalog.omitted(self) <= catalog.reached(self))) {
+            catalog.merge(new Sync(List.of(), List.of(new Progress(self, ownStamp)), List.of()));
+        }
+    }
+
+    /** See {@link Catalog#isBehind}. A VM that neither this host nor the peer that it has heard knows is a new one. */
+    Optional<HostId> missedFrom(VmId vm) {
+        return catalog.isBehind(vm)
+                .filter(host -> !hasFetched
+                        || catalog.latestChange(vm).isPresent()
+                        || catalog.described(vm).isPresent());
+    }
+
+    /** The catalog's version of the VM, if this host has published it. */
+    Optional<Machine> ownVersion(VmId vm) {
+        return catalog.isStopped(vm)
+                ? copies.usable(vm).map(StoredVm.Copy::machine)
+                : catalog.vm(vm).map(VmEntry::machine).filter(machine -> machine.home()
+                        .equals(self));
+    }
+
+    /** The digests of the versions that an edit on this host may continue, its own first. */
+    List<String> currentDigests(VmId vm) {
+        Stream<Machine> versions = catalog.isStopped(vm)
+                ? Stream.concat(copies.usable(vm).stream(), catalog.latestCopies(vm).stream())
+                        .map(StoredVm.Copy::machine)
+                : catalog.vm(vm).map(VmEntry::machine).stream();
+        return versions.map(Machine::stored).toList();
+    }
+
+    /** Whether every peer has all of this host's changes, or is too old to say so. */
+    public boolean isPublished() {
+        return confirmed() >= Math.max(ownStamp, catalog.reached(self))
+                || peers.stream().anyMatch(confirmations::isOlder);
     }
 
     /** The stamp up to which every peer has said that it has this host's changes. */
@@ -148,8 +205,14 @@ public final class HostCatalog {
     /** What this host's beats shall say. An older agent would take the marks for VMs. */
     public BeatMarks marks() {
         long confirmed = confirmed();
-        if (confirmed >= catalog.reached(self) || peers.stream().anyMatch(confirmations::isOlder)) {
+        if (peers.stream().anyMatch(confirmations::isOlder)) {
             return BeatMarks.NONE;
+        }
+        // The next beat replaces the one that has told this host of its loss.
+        long lost = catalog.omitted(self) > catalog.reached(self) ? catalog.omitted(self) : 0;
+        long settled = Math.max(catalog.settled(self), lost);
+        if (isPublished()) {
+            return new BeatMarks(List.of(), 0, settled);
         }
         List<Change> open = catalog.latestChanges().stream()
                 .filter(change -> change.by().equals(self) && change.stamp() > confirmed)
@@ -164,7 +227,8 @@ public final class HostCatalog {
                                 .filter(Change::reruns)
                                 .mapToLong(Change::stamp)
                                 .max()
-                                .orElse(0))
+                                .orElse(0),
+                        settled)
                 .limitedTo(MARKS_MAX);
     }
 
@@ -259,7 +323,7 @@ public final class HostCatalog {
 
     /** It also follows all that this host has heard of, which orders the runs of two VMs within one version. */
     private long stamp(VmId vm) {
-        long heard = peers.stream().mapToLong(catalog::reached).reduce(catalog.reached(self), Math::max);
+        long heard = peers.stream().mapToLong(catalog::reached).reduce(Math.max(ownStamp, catalog.reached(self)), Math::max);
         return Math.max(Math.max(heard, catalog.newestStamp(vm)), leastStamp()) + STEP;
     }
 
@@ -273,10 +337,19 @@ public final class HostCatalog {
                         .filter(known -> Reruns.isRerun(known, new Bundle.Vm(entry, definition)))
                         .isPresent();
         merge(entry, definition);
-        catalog.merge(new Sync(
-                List.of(new Change(entry.vm(), entry.run(), entry.edit(), self, isRerun ? true : null)),
-                List.of(new Progress(self, entry.stamp())),
-                List.of()));
+        announce(new Change(entry.vm(), entry.run(), entry.edit(), self, isRerun ? true : null));
+    }
+
+    private long announceStored(VmId vm) {
+        Change change = new Change(vm, catalog.lastRun(vm), stamp(vm), self);
+        announce(change);
+        return change.stamp();
+    }
+
+    private void announce(Change change) {
+        catalog.merge(new Sync(List.of(change), List.of(), List.of()));
+        ownStamp = Math.max(ownStamp, change.stamp());
+        advance();
     }
 
     private void merge(VmEntry entry, @Nullable Definition definition) {

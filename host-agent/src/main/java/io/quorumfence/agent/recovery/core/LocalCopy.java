@@ -1,6 +1,8 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param basis how the VM was defined in the catalog when its owner wrote this copy; empty if that is not known
  * @param bootId the boot in which the copy was last seen
  * @param upkeep null from an older agent
+ * @param lineage null from an older agent
  */
 public record LocalCopy(
         VmId vm,
@@ -23,7 +26,20 @@ public record LocalCopy(
         long run,
         String basis,
         UUID bootId,
-        @Nullable Upkeep upkeep) {
+        @Nullable Upkeep upkeep,
+        @Nullable Lineage lineage) {
+    public LocalCopy(
+            VmId vm,
+            String digest,
+            List<String> disks,
+            Standing standing,
+            long run,
+            String basis,
+            UUID bootId,
+            @Nullable Upkeep upkeep) {
+        this(vm, digest, disks, standing, run, basis, bootId, upkeep, null);
+    }
+
     public LocalCopy(
             VmId vm, String digest, List<String> disks, Standing standing, long run, String basis, UUID bootId) {
         this(vm, digest, disks, standing, run, basis, bootId, null);
@@ -41,12 +57,51 @@ public record LocalCopy(
         static final Upkeep NONE = new Upkeep(false, List.of(), List.of(), false);
     }
 
+    /**
+     * Where a definition comes from.
+     *
+     * @param base the digest of the catalog's version that it equals or was made from; null if there is none
+     * @param earlier the digests of the definitions that this host had before, the latest first
+     * @param reported the agent has told the catalog that it doubts this definition
+     */
+    public record Lineage(@Nullable String base, List<String> earlier, boolean reported) {
+        static final Lineage NONE = new Lineage(null, List.of(), false);
+    }
+
+    Lineage lineageOrNone() {
+        return Objects.requireNonNullElse(lineage, Lineage.NONE);
+    }
+
+    /** Whether it equals one of the definitions with these digests, or was made from one by edits. */
+    boolean isMadeFrom(List<String> digests) {
+        String base = lineageOrNone().base();
+        return digests.contains(digest) || (base != null && digests.contains(base));
+    }
+
+    /** Whether its owner wrote it on this host while the VM was defined as in this entry on another. */
+    boolean isEditOf(VmEntry entry) {
+        return basis.equals(basis(entry));
+    }
+
+    static String basis(VmEntry entry) {
+        Machine machine = entry.machine();
+        return machine == null ? entry.profile().needs().toString() : machine.stored() + machine.disks();
+    }
+
+    boolean runsIn(UUID boot) {
+        return standing == Standing.RUNNING && bootId.equals(boot);
+    }
+
+    LocalCopy with(Lineage newLineage) {
+        return new LocalCopy(vm, digest, disks, standing, run, basis, bootId, upkeep, newLineage);
+    }
+
     Upkeep upkeepOrNone() {
         return Objects.requireNonNullElse(upkeep, Upkeep.NONE);
     }
 
     LocalCopy with(Standing newStanding, Upkeep newUpkeep) {
-        return new LocalCopy(vm, digest, disks, newStanding, run, basis, bootId, newUpkeep);
+        return new LocalCopy(vm, digest, disks, newStanding, run, basis, bootId, newUpkeep, lineage);
     }
 
     /** The VM's past on this host. */

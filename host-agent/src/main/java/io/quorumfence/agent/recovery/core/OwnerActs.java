@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.PlannedStop;
@@ -18,11 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to the catalog what owners and operators do to a VM that is down. */
 final class OwnerActs {
+    private static final String DIFFERS = RecoveryRefusal.DEFINITIONS_DIFFER.code();
+
     private final HostId self;
     private final UUID bootId;
     private final HostCatalog catalog;
@@ -42,6 +46,40 @@ final class OwnerActs {
         return at.host().equals(self)
                 ? !at.bootId().equals(bootId)
                 : cell.isOver(at) || cell.suspects().contains(at.host());
+    }
+
+    boolean isDown(VmId vm, Scan.Cell cell) {
+        return catalog.entries().vm(vm).filter(entry -> isDown(entry, cell)).isPresent();
+    }
+
+    /** Holds the catalog's version of a VM, because this host's libvirt has another that may be the right one. */
+    void doubt(VmId vm, String name, String why, List<HostAction> out) {
+        out.add(new HostAction.Note("VM " + name + " is held: " + why));
+        changeOwnVersion(vm, machine -> machine.held(new Machine.Hold(DIFFERS, why)));
+    }
+
+    void endDoubt(VmId vm) {
+        changeOwnVersion(vm, machine -> machine.isHeldFor(DIFFERS) ? machine.released(false) : machine);
+    }
+
+    private void changeOwnVersion(VmId vm, UnaryOperator<Machine> change) {
+        StoredCopies copies = catalog.copies();
+        copies.usable(vm)
+                .ifPresent(copy -> copies.update(
+                        vm,
+                        copy,
+                        new StoredCopies.Content(
+                                copy.presence(),
+                                copy.profile(),
+                                change.apply(copy.machine()),
+                                copies.definition(vm, copy).orElse(null))));
+        catalog.find(vm).filter(known -> known.entry().state() != State.STOPPED).ifPresent(known -> {
+            VmEntry entry = known.entry();
+            catalog.ownVersion(vm)
+                    .map(change)
+                    .ifPresent(machine ->
+                            catalog.publishEdit(entry.described(entry.profile(), machine), known.definition()));
+        });
     }
 
     /**
@@ -66,8 +104,8 @@ final class OwnerActs {
         // libvirt updates the stored definition when a block job switches the disk.
         boolean settlesHold =
                 isHome && before != null && before.hold() != null && !before.isHeldFor(Machine.Hold.OVERLAY);
-        Scan.Described found = scan.described().get(vm);
-        if (found == null || !found.description().stored().equals(stored.digest())) {
+        Scan.Described found = scan.describedAsStored(vm).orElse(null);
+        if (found == null) {
             return !isNewer;
         }
         if (isNewer || settlesHold) {

@@ -187,6 +187,15 @@ public final class RecoveryCore {
                 .orElse(List.of());
     }
 
+    /** The VM's UEFI variables and TPM state, if it runs here by the catalog. */
+    public List<Definition.SealedFile> publishedFirmware(VmId vm) {
+        return catalog.find(vm)
+                .filter(known -> tracker.runsHere(known.entry()))
+                .map(Bundle.Vm::definition)
+                .map(definition -> definition.extrasOrNone().firmware())
+                .orElse(List.of());
+    }
+
     /** The files that the catalog still attributes to a backup job of the VM, on whichever host that ran. */
     public List<String> publishedBackupFiles(VmId vm) {
         return catalog.entries().vm(vm).map(VmEntry::machine).stream()
@@ -198,10 +207,7 @@ public final class RecoveryCore {
 
     /** Whether the VM is wanted and does not run, so that its owner's edits count. */
     public boolean isDown(VmId vm, Scan.Cell cell) {
-        return catalog.entries()
-                .vm(vm)
-                .filter(entry -> acts.isDown(entry, cell))
-                .isPresent();
+        return acts.isDown(vm, cell);
     }
 
     /** The inactive VMs that a scan has to describe: those that are down, and some that are stopped. */
@@ -298,7 +304,14 @@ public final class RecoveryCore {
         catalog.count(entry, current -> tracker.runsHere(current) ? current.ended(VmEntry.State.CRASHED) : current);
     }
 
+    /** The same, with the firmware state that the VM has left. */
+    public void crashedUnattended(VmEntry entry, List<Definition.SealedFile> firmware) {
+        tracker.publishLastFirmware(entry.vm(), firmware);
+        crashedUnattended(entry);
+    }
+
     public void scanFailed() {
+        stored.scanFailed();
         isAnswering = false;
     }
 
@@ -326,12 +339,13 @@ public final class RecoveryCore {
 
     /** Whether the answer of {@link #startRefusal} depends on what the other hosts know. */
     public boolean dependsOnPeers(VmId vm) {
-        return !jobs.starting.contains(vm) && stored.find(vm).isPresent();
+        return !jobs.starting.contains(vm)
+                && (stored.find(vm).isPresent() || (disks.admittedImages(vm).isPresent() && stored.mayHave(vm)));
     }
 
     /** Why the hook must refuse a start of the VM that recovery did not order. */
     public Optional<String> startRefusal(VmId vm, Scan.Cell cell) {
-        return jobs.starting.contains(vm) || cell.ignores(vm) ? Optional.empty() : stored.refusal(vm);
+        return startRefusal(vm, false, cell);
     }
 
     /** The same for a start that may be a migration. That brings its own disks, which a spare copy then gets. */
@@ -339,7 +353,10 @@ public final class RecoveryCore {
         boolean isSpare = stored.find(vm)
                 .filter(copy -> copy.standing() == LocalCopy.Standing.SPARE)
                 .isPresent();
-        return incoming && isSpare ? Optional.empty() : startRefusal(vm, cell);
+        if (jobs.starting.contains(vm) || cell.ignores(vm) || (incoming && isSpare)) {
+            return Optional.empty();
+        }
+        return stored.refusal(vm, incoming ? Optional.empty() : disks.admittedImages(vm));
     }
 
     /** The firmware state to put in place when somebody else starts a VM here that last ran on another host. */

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -45,8 +46,21 @@ public record Scan(
      *
      * @param fenced the fence helper ended it
      * @param hostShutsDown systemd is shutting the host down
+     * @param firmware those files of its UEFI variables and TPM state that its end has left
      */
-    public record Ending(Optional<Hypervisor.End> end, boolean fenced, boolean hostShutsDown) {}
+    public record Ending(
+            Optional<Hypervisor.End> end, boolean fenced, boolean hostShutsDown, List<Definition.SealedFile> firmware) {
+        public Ending(Optional<Hypervisor.End> end, boolean fenced, boolean hostShutsDown) {
+            this(end, fenced, hostShutsDown, List.of());
+        }
+    }
+
+    /** The description of an inactive VM, unless its definition has changed during the scan. */
+    Optional<Described> describedAsStored(VmId vm) {
+        Hypervisor.Stored defined = stored.get(vm);
+        return Optional.ofNullable(described.get(vm))
+                .filter(found -> defined != null && found.description().stored().equals(defined.digest()));
+    }
 
     /**
      * What the agent's fencing core knows.

@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.DefinitionJudge.Finding;
+import io.quorumfence.agent.recovery.core.DefinitionJudge.Verdict;
 import io.quorumfence.agent.recovery.core.StoredCopies.Content;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Definition.Extras;
@@ -56,7 +58,13 @@ final class StoppedVms {
 
     /** Only a definition that was there in this boot is known to be undefined. A new installation deletes no VM. */
     private void removed(VmId vm, Copy copy) {
-        Optional<UUID> seenIn = local.find(vm).map(LocalCopy::bootId);
+        Verdict verdict = local.verdict(vm);
+        // A definition that was in doubt is not the one that the copy describes.
+        Optional<UUID> seenIn =
+                local.find(vm).filter(any -> !verdict.is(Finding.UNRELATED)).map(LocalCopy::bootId);
+        if (verdict.is(Finding.BEHIND) && !seenIn.equals(Optional.of(bootId))) {
+            return;
+        }
         Definition definition = copies.definition(vm, copy).orElse(null);
         if (definition == null || seenIn.equals(Optional.of(bootId))) {
             copies.end(vm, copy, List.of());
@@ -83,8 +91,8 @@ final class StoppedVms {
                     || !(local.isChosen(vm, scan) || counts(vm, stored))) {
                 continue;
             }
-            Scan.Described found = scan.described().get(vm);
-            if (found != null && found.description().stored().equals(stored.digest())) {
+            Scan.Described found = scan.describedAsStored(vm).orElse(null);
+            if (found != null) {
                 publish(vm, stored, found);
             } else if (copies.own(vm).isEmpty()) {
                 entries.vm(vm).ifPresent(entry -> publishAsItRan(entry, stored));
@@ -95,7 +103,9 @@ final class StoppedVms {
     /** A definition that the VM's last run has passed over counts only if it equals the latest one. */
     private boolean counts(VmId vm, Stored stored) {
         VmEntry entry = entries.vm(vm).orElse(null);
-        if (local.isSuperseded(vm)) {
+        Verdict verdict = local.verdict(vm);
+        // A contested definition is published beside the other, so that an operator can choose between them.
+        if (!local.hasNoted(vm, stored) || !(verdict.is(Finding.CURRENT) || verdict.is(Finding.CONTESTED))) {
             return false;
         }
         if (entry == null
@@ -142,7 +152,7 @@ final class StoppedVms {
     }
 
     private void publish(VmId vm, Stored stored, Scan.Described found) {
-        Optional<Copy> own = copies.own(vm).filter(entries.usableCopies(vm)::contains);
+        Optional<Copy> own = copies.usable(vm);
         Optional<Copy> unchanged = own.filter(copy -> copy.digest().equals(stored.digest()));
         Extras here = found.description().definition().extrasOrNone();
         Optional<Extras> known = knownExtras(vm, own);
@@ -171,7 +181,7 @@ final class StoppedVms {
                 profile(found.description().profile(), stored),
                 machine,
                 found.description().definition().with(extras));
-        if (unchanged.isPresent()) {
+        if (unchanged.isPresent() && entries.isBehind(vm).isEmpty()) {
             copies.update(vm, unchanged.get(), content);
         } else {
             // An edit is newer only than the copies that it was made from.

@@ -9,6 +9,7 @@ import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.StoredVm.Copy;
 import io.quorumfence.model.recovery.StoredVm.Presence;
 import io.quorumfence.model.recovery.StoredVm.Superseded;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.wire.Sha256;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +39,15 @@ final class StoredCopies {
     private final HostId self;
     private final Catalog catalog;
     private final LongSupplier leastStamp;
+    private final ToLongFunction<VmId> announcement;
     private final Map<Key, Definition> definitions = new HashMap<>();
 
-    /** @param leastStamp exceeds the numbers from before this host last joined, which it may have forgotten */
-    StoredCopies(HostId self, Catalog catalog, LongSupplier leastStamp) {
+    /**
+     * @param leastStamp exceeds the numbers from before this host last joined, which it may have forgotten
+     * @param announcement names a change of the VM in this host's beats, and returns its stamp
+     */
+    StoredCopies(HostId self, Catalog catalog, LongSupplier leastStamp, ToLongFunction<VmId> announcement) {
+        this.announcement = announcement;
         this.self = self;
         this.catalog = catalog;
         this.leastStamp = leastStamp;
@@ -49,6 +56,11 @@ final class StoredCopies {
     /** This host's copy, if it follows the VM's latest run. */
     Optional<Copy> own(VmId vm) {
         return catalog.stored(vm).on(self).filter(copy -> copy.run() == catalog.lastRun(vm));
+    }
+
+    /** The same, if an operator could start the VM from it. */
+    Optional<Copy> usable(VmId vm) {
+        return own(vm).filter(copy -> catalog.usableCopies(vm).contains(copy));
     }
 
     Optional<Definition> definition(VmId vm, Copy copy) {
@@ -142,8 +154,22 @@ final class StoredCopies {
             all.removeIf(old -> old.host().equals(next.host()) && old.remove() == next.remove());
             all.add(next);
         }
-        long stamp = stamp(vm);
+        long stamp = Math.max(stamp(vm), isNews(vm, run, content) ? announcement.applyAsLong(vm) + 1 : 0);
         merge(new Bundle.Stored(vm, copy(run, stamp, stamp, content, all), content.definition));
+    }
+
+    /** Whether a host that misses the new version would start the VM wrongly. It cannot start a VM that it lacks. */
+    private boolean isNews(VmId vm, long run, Content content) {
+        if (!content.machine.home().equals(self) || run != catalog.lastRun(vm) || !catalog.isStopped(vm)) {
+            return false;
+        }
+        return content.presence == Presence.ENDED
+                ? isLatestHere(vm)
+                : catalog.isBehind(vm).isPresent()
+                        || catalog.described(vm)
+                                .map(VmEntry::machine)
+                                .filter(known -> !known.stored().equals(content.machine.stored()))
+                                .isPresent();
     }
 
     /** Publishes what has changed about a copy whose definition has not. */

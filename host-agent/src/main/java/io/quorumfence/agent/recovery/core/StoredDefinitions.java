@@ -1,13 +1,19 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.DefinitionChanges.Origin;
+import io.quorumfence.agent.recovery.core.DefinitionJudge.Finding;
+import io.quorumfence.agent.recovery.core.DefinitionJudge.Verdict;
+import io.quorumfence.agent.recovery.core.LocalCopy.Lineage;
 import io.quorumfence.agent.recovery.core.LocalCopy.Standing;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.State;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,9 +23,12 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Tells of each definition that this host has stored whether it is current, an owner's newer edit or superseded. */
+/** Follows the definitions that this host has stored, and acts on the {@link DefinitionJudge}'s verdict on each. */
 final class StoredDefinitions {
     private static final long CHOICE_NS = TimeUnit.SECONDS.toNanos(15);
+
+    /** The hook does not get the text that libvirt has stored. */
+    private static final String UNKNOWN_DIGEST = "?";
 
     /** An operator has stored this definition with {@code qf}. No scan would notice one that is unchanged. */
     private record Choice(String digest, long atNs) {}
@@ -30,6 +39,8 @@ final class StoredDefinitions {
     private final HostCatalog catalog;
     private final OwnerActs acts;
     private final Arrivals arrivals;
+    private final DefinitionJudge judge;
+    private final DefinitionChanges changes;
     private final Map<VmId, LocalCopy> copies = new TreeMap<>();
 
     /** The copies from before {@link #storing}, while those starts last. */
@@ -45,12 +56,15 @@ final class StoredDefinitions {
         this.catalog = catalog;
         this.acts = acts;
         arrivals = new Arrivals(catalog);
+        judge = new DefinitionJudge(self, bootId, catalog);
+        changes = new DefinitionChanges(bootId, catalog);
     }
 
     /** While the disk is full the file is loaded again and again, and lists copies that are long gone. */
     void remember(List<LocalCopy> saved) {
         if (!hasPast) {
             saved.forEach(copy -> copies.putIfAbsent(copy.vm(), copy));
+            changes.remember(saved);
         }
         hasPast = true;
     }
@@ -83,22 +97,49 @@ final class StoredDefinitions {
                 && choices.get(vm).digest.equals(stored.digest());
     }
 
-    boolean isSuperseded(VmId vm) {
-        return find(vm).flatMap(this::superseded).isPresent();
+    /** Current if this host knows of no definition, unless it is behind. */
+    Verdict verdict(VmId vm) {
+        return find(vm).map(judge::of).or(() -> judge.behind(vm)).orElse(Verdict.CURRENT);
+    }
+
+    private boolean isCurrent(LocalCopy copy) {
+        return judge.of(copy).is(Finding.CURRENT);
+    }
+
+    /** Whether the verdict is about the definition that the scan shows. */
+    boolean hasNoted(VmId vm, Stored stored) {
+        return find(vm).filter(copy -> copy.digest().equals(stored.digest())).isPresent();
     }
 
     boolean hasNewerEdit(VmEntry entry) {
-        return find(entry.vm()).filter(copy -> isNewerEdit(copy, entry)).isPresent();
+        return find(entry.vm()).filter(copy -> copy.isEditOf(entry)).isPresent();
     }
 
     /** Recovery has defined a stopped VM here. */
     void received(VmId vm, Machine machine) {
-        copies.put(vm, new LocalCopy(vm, machine.stored(), machine.disks(), Standing.SPARE, 0, "", bootId));
+        noteOwnDefinition(vm, machine, Standing.SPARE, 0);
+    }
+
+    private void noteOwnDefinition(VmId vm, Machine machine, Standing standing, long run) {
+        Stored stored = new Stored("", machine.stored(), machine.disks(), false);
+        copies.put(
+                vm,
+                new LocalCopy(vm, machine.stored(), machine.disks(), standing, run, "", bootId)
+                        .with(changes.lineage(vm, copies.get(vm), stored, true, true)));
         revision++;
     }
 
+    private void note(LocalCopy copy) {
+        copies.put(copy.vm(), copy);
+        changes.noted(copy.vm());
+    }
+
     boolean runsInThisBoot(LocalCopy copy) {
-        return copy.standing() == Standing.RUNNING && copy.bootId().equals(bootId);
+        return copy.runsIn(bootId);
+    }
+
+    void scanFailed() {
+        changes.scanFailed();
     }
 
     /** Call it before the scan's VMs are published, while the catalog still says where they come from. */
@@ -121,12 +162,13 @@ final class StoredDefinitions {
     }
 
     private void noteIfOutdated(VmId vm) {
-        find(vm).filter(copy -> superseded(copy).isPresent()).ifPresent(arrivals::meetsOutdated);
+        find(vm).filter(copy -> !isCurrent(copy)).ifPresent(arrivals::meetsOutdated);
     }
 
     void scan(Scan scan, Jobs jobs, Map<VmId, State> ends, List<HostAction> out) {
         choices.values().removeIf(choice -> scan.begunNs() - choice.atNs > CHOICE_NS);
         choices.keySet().removeIf(scan.active()::containsKey);
+        changes.scanBegins(scan);
         List<LocalCopy> before = all();
         for (LocalCopy copy : before) {
             VmId vm = copy.vm();
@@ -134,7 +176,7 @@ final class StoredDefinitions {
             if (!scan.stored().containsKey(vm) && !jobs.hasOvertaken(vm, scan) && !isEndOpen) {
                 copies.remove(vm);
                 if (!scan.active().containsKey(vm)) {
-                    acts.undefined(vm, copy.bootId().equals(bootId), out);
+                    removed(copy, out);
                 }
             }
         }
@@ -164,9 +206,9 @@ final class StoredDefinitions {
                                 .map(VmEntry::machine)
                                 .filter(machine -> machine.stored().equals(stored.digest()))
                                 .orElse(null));
-                copies.put(
-                        vm,
-                        new LocalCopy(vm, stored.digest(), stored.disks(), Standing.RUNNING, run, "", bootId, upkeep));
+                Lineage lineage = changes.lineage(vm, copies.get(vm), stored, true, true);
+                note(new LocalCopy(
+                        vm, stored.digest(), stored.disks(), Standing.RUNNING, run, "", bootId, upkeep, lineage));
             }
         });
         arrivals.scan(scan, jobs, out);
@@ -176,21 +218,63 @@ final class StoredDefinitions {
         hasPast = true;
     }
 
+    /** Whoever undefines a definition that is in doubt has chosen the catalog's, and has not deleted the VM. */
+    private void removed(LocalCopy copy, List<HostAction> out) {
+        if (judge.of(copy).is(Finding.UNRELATED)) {
+            acts.endDoubt(copy.vm());
+        } else {
+            acts.undefined(copy.vm(), copy.bootId().equals(bootId), out);
+        }
+    }
+
     private void inactive(Scan scan, VmId vm, Stored stored, @Nullable State end, List<HostAction> out) {
         LocalCopy before = copies.get(vm);
+        boolean isChosen = isChosen(vm, scan);
         boolean isChanged = before == null ? hasPast : !before.digest().equals(stored.digest());
-        boolean isEdited = (isChanged && !KeptDefinitions.isUpdate(before, stored)) || isChosen(vm, scan);
-        boolean isLeftOver = before != null && isLeftOver(before);
-        if (!isLeftOver && !acts.takeEdit(scan, vm, stored, isEdited, out)) {
-            return; // The copy stays as it was, so no start passes over the edit, and the next scan tries again.
+        Origin origin = isChanged && !isChosen
+                ? changes.origin(vm, before, stored, partsOf(vm, scan))
+                : Origin.UNKNOWN;
+        if (origin == Origin.UNREAD && (catalog.entries().isStopped(vm) || acts.isDown(vm, scan.cell()))) {
+            return; // The copy stays as it was, so no start passes over the change, and the next scan tries again.
         }
-        VmEntry entry = catalog.entries().vm(vm).orElse(null);
-        if (isChosen(vm, scan) && !catalog.entries().isStopped(vm)) {
+        boolean isEdited = isChosen || (origin == Origin.EDIT && !KeptDefinitions.isUpdate(before, stored));
+        Lineage lineage = changes.lineage(vm, before, stored, origin == Origin.EDIT, isChosen);
+        LocalCopy copy = inactiveCopy(vm, stored, end, isEdited, lineage);
+        if (isChosen || isCurrent(copy)) {
+            if (!(before != null && judge.isLeftOver(before)) && !acts.takeEdit(scan, vm, stored, isEdited, out)) {
+                return;
+            }
+            copy = inactiveCopy(vm, stored, end, isEdited, lineage); // The edit may have made this host the VM's home.
+        }
+        if (isChosen && !catalog.entries().isStopped(vm)) {
             choices.remove(vm);
         }
+        note(copy);
+        Verdict verdict = judge.of(copy);
+        if (scan.cell().ignores(vm) || (isChosen && catalog.entries().isStopped(vm))) {
+            return;
+        }
+        if (verdict.is(Finding.UNRELATED) && !lineage.reported()) {
+            // Only once, or the doubt would be back before a start that an operator has forced.
+            acts.doubt(vm, stored.name(), verdict.why(), out);
+            note(copy.with(new Lineage(lineage.base(), lineage.earlier(), true)));
+        } else if (verdict.is(Finding.OUTDATED)) {
+            VmEntry entry = catalog.entries().vm(vm).orElse(null);
+            if (entry == null || stored.saved() || judge.isDisplaced(copy) || !keep(copy, entry, scan.cell(), out)) {
+                out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), verdict.why()));
+            }
+        }
+    }
+
+    private static Optional<List<Part>> partsOf(VmId vm, Scan scan) {
+        return scan.describedAsStored(vm).map(found -> found.description().parts());
+    }
+
+    private LocalCopy inactiveCopy(VmId vm, Stored stored, @Nullable State end, boolean isEdited, Lineage lineage) {
+        LocalCopy before = copies.get(vm);
+        VmEntry entry = catalog.entries().vm(vm).orElse(null);
         boolean isHome = entry != null && entry.home().equals(self);
-        String basis =
-                isEdited && entry != null && !isHome ? basis(entry) : before == null || isChanged ? "" : before.basis();
+        String earlierBasis = before != null && hasNoted(vm, stored) ? before.basis() : "";
         LocalCopy copy = new LocalCopy(
                 vm,
                 stored.digest(),
@@ -199,24 +283,17 @@ final class StoredDefinitions {
                         ? Standing.LEFT_BEHIND
                         : standing(before, end, entry),
                 entry != null && isHome ? entry.run() : before == null ? 0 : before.run(),
-                isHome ? "" : basis,
+                entry == null || isHome ? "" : isEdited ? LocalCopy.basis(entry) : earlierBasis,
                 bootId,
-                upkeep(before, stored, isEdited, entry));
+                upkeep(before, stored, isEdited, entry),
+                lineage);
         // A stopped transient VM is what an owner's deletion leaves, and that VM must not come back.
-        if (entry != null
-                && isLeftOver(copy)
+        boolean mustStay = entry != null
+                && judge.isLeftOver(copy)
                 && KeptDefinitions.isTransient(entry)
                 && entry.state() != State.STOPPED
-                && !stored.saved()) {
-            copy = copy.with(Standing.SPARE, copy.upkeepOrNone());
-        }
-        copies.put(vm, copy);
-        Optional<String> why = superseded(copy);
-        if (why.isPresent() && !scan.cell().ignores(vm)) {
-            if (entry == null || stored.saved() || isDisplaced(copy) || !keep(copy, entry, scan.cell(), out)) {
-                out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), why.get()));
-            }
-        }
+                && !stored.saved();
+        return mustStay ? copy.with(Standing.SPARE, copy.upkeepOrNone()) : copy;
     }
 
     private LocalCopy.Upkeep upkeep(
@@ -255,24 +332,56 @@ final class StoredDefinitions {
         return end == null ? Standing.RUNNING : end == State.STOPPED ? Standing.SPARE : Standing.LEFT_BEHIND;
     }
 
-    /** Why this host must not start the VM from its stored definition. */
-    Optional<String> refusal(VmId vm) {
-        return find(vm).flatMap(copy -> superseded(copy)
-                .map(why -> "the definition on " + self + " is out of date: " + why)
-                .or(() -> catalog.entries()
-                        .isBehind(vm)
-                        .filter(host -> isLeftBehind(copy) && !host.equals(self))
-                        .map(host -> host + " may have changed the VM since it ran on " + self
-                                + ", and that change has not arrived here; see qf recovery")));
+    /**
+     * Why this host must not start the VM from its stored definition.
+     *
+     * @param images those of the start, if the hook has named them. libvirt's autostart precedes the first scan
+     */
+    Optional<String> refusal(VmId vm, Optional<List<Part>> images) {
+        Verdict verdict = images.filter(any -> mayHave(vm) && !changes.isWatched(vm))
+                .map(some -> unread(vm, some).map(judge::of).orElseGet(() -> verdict(vm)))
+                .or(() -> find(vm).map(judge::of))
+                .orElse(Verdict.CURRENT);
+        return switch (verdict.finding()) {
+            case CURRENT -> Optional.empty();
+            case OUTDATED -> Optional.of("the definition on " + self + " is out of date: " + verdict.why());
+            case BEHIND -> Optional.of(verdict.why() + "; see qf recovery");
+            case UNRELATED, CONTESTED ->
+                Optional.of(verdict.why() + "; qf explain vm " + vm + " names the command that chooses one");
+        };
+    }
+
+    /** Whether libvirt may have a definition of the VM. Before a boot's first scan, it may have any. */
+    boolean mayHave(VmId vm) {
+        return copies.containsKey(vm) || !(changes.hasSeenThisBoot() || changes.isWatched(vm));
+    }
+
+    /** What a scan would note of a definition that has got other disks while the agent did not look. */
+    private Optional<LocalCopy> unread(VmId vm, List<Part> images) {
+        LocalCopy before = copies.get(vm);
+        Stored stored = new Stored(
+                "",
+                UNKNOWN_DIGEST,
+                images.stream()
+                        .filter(image -> image.use().writesDisk())
+                        .map(Part::need)
+                        .toList(),
+                false);
+        List<String> known = new ArrayList<>(before == null ? List.of() : before.disks());
+        catalog.entries().described(vm).map(VmEntry::machine).ifPresent(current -> known.addAll(current.disks()));
+        if (known.containsAll(stored.disks())) {
+            return Optional.empty();
+        }
+        boolean isEdit = changes.origin(vm, before, stored, Optional.of(images)) == Origin.EDIT;
+        return Optional.of(inactiveCopy(vm, stored, null, isEdit, changes.lineage(vm, before, stored, isEdit, false)));
     }
 
     /** Whether a start by recovery leaves this host's stored definition as it is. */
     boolean isKept(VmEntry entry, Definition definition) {
         return find(entry.vm())
-                .filter(copy ->
-                        superseded(copy).isEmpty() || (KeptDefinitions.isTransient(entry) && !isLeftBehind(copy)))
+                .filter(copy -> isCurrent(copy) || (KeptDefinitions.isTransient(entry) && !judge.isLeftBehind(copy)))
                 .filter(copy -> entry.home().equals(self)
-                        || isNewerEdit(copy, entry)
+                        || copy.isEditOf(entry)
                         || definition.persistent().isEmpty())
                 .isPresent();
     }
@@ -294,10 +403,7 @@ final class StoredDefinitions {
         }
         VmId vm = entry.vm();
         replaced.put(vm, find(vm));
-        copies.put(
-                vm,
-                new LocalCopy(vm, machine.stored(), machine.disks(), Standing.LEFT_BEHIND, entry.run(), "", bootId));
-        revision++;
+        noteOwnDefinition(vm, machine, Standing.LEFT_BEHIND, entry.run());
     }
 
     /** A start is over. If it has failed, what libvirt has now may well be an edit that made it fail. */
@@ -307,57 +413,5 @@ final class StoredDefinitions {
             copies.compute(vm, (id, announced) -> before.orElse(null));
             revision++;
         }
-    }
-
-    private boolean isDisplaced(LocalCopy copy) {
-        return !runsInThisBoot(copy) && catalog.copies().mustGo(copy.vm(), copy.digest());
-    }
-
-    private Optional<String> superseded(LocalCopy copy) {
-        if (isDisplaced(copy)) {
-            return Optional.of("an operator has moved the VM to another host, or has discarded it");
-        }
-        VmEntry entry = catalog.entries().vm(copy.vm()).orElse(null);
-        if (entry == null
-                || entry.home().equals(self)
-                || runsInThisBoot(copy)
-                || catalog.copies().isLatestHere(copy.vm())) {
-            return Optional.empty();
-        }
-        if (isLeftOver(copy)) {
-            return Optional.of("the VM has since moved to " + entry.home());
-        }
-        Machine machine = entry.machine();
-        List<String> pending =
-                KeptDefinitions.mustStay(copy, entry) ? copy.upkeepOrNone().pending() : List.of();
-        boolean hasOtherDisks = machine != null
-                && entry.run() >= copy.run()
-                && !machine.stored().equals(copy.digest())
-                && KeptDefinitions.hasStaleDisk(copy.disks(), pending, machine);
-        return hasOtherDisks && !isNewerEdit(copy, entry)
-                ? Optional.of("the VM uses other disks on " + entry.home())
-                : Optional.empty();
-    }
-
-    /** The VM was taken from this host, and has gone on elsewhere. An older entry from elsewhere shows nothing. */
-    private boolean isLeftOver(LocalCopy copy) {
-        return isLeftBehind(copy)
-                && catalog.entries()
-                        .vm(copy.vm())
-                        .filter(entry -> !entry.home().equals(self) && entry.run() >= copy.run())
-                        .isPresent();
-    }
-
-    private boolean isLeftBehind(LocalCopy copy) {
-        return copy.standing() != Standing.SPARE && !runsInThisBoot(copy);
-    }
-
-    private static boolean isNewerEdit(LocalCopy copy, VmEntry entry) {
-        return copy.basis().equals(basis(entry));
-    }
-
-    private static String basis(VmEntry entry) {
-        Machine machine = entry.machine();
-        return machine == null ? entry.profile().needs().toString() : machine.stored() + machine.disks();
     }
 }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -81,8 +82,10 @@ final class VmTracker {
         states.replaceAll((vm, state) -> orderOf(vm, scan, jobs)
                 .map(order -> order.plan() == null ? State.STOPPED : State.LOST)
                 .orElse(state));
-        states.forEach(
-                (vm, state) -> ended(scan, vm, state, orderOf(vm, scan, jobs).map(StopCalls.Stop::plan), out));
+        states.forEach((vm, state) -> {
+            publishLastFirmware(vm, lastFirmware(scan, vm));
+            ended(scan, vm, state, orderOf(vm, scan, jobs).map(StopCalls.Stop::plan), out);
+        });
         missingSinceNs.keySet().retainAll(scan.ended().keySet());
         runningSinceNs.keySet().retainAll(scan.active().keySet());
         balloons.retain(scan.active().keySet());
@@ -252,6 +255,37 @@ final class VmTracker {
                         .filter(entry -> entry.at().equals(order.at()))
                         .isPresent())
                 .filter(order -> !end.equals(Optional.of(Hypervisor.End.MOVED)));
+    }
+
+    /** Empty after a migration, because the destination has the newer state. */
+    private static List<Definition.SealedFile> lastFirmware(Scan scan, VmId vm) {
+        Scan.Ending ending = Objects.requireNonNull(scan.ended().get(vm));
+        if (ending.end().equals(Optional.of(Hypervisor.End.MOVED)) && !isSavedWithHost(scan, vm)) {
+            return List.of();
+        }
+        return scan.describedAsStored(vm)
+                .filter(any -> ending.firmware().isEmpty())
+                .map(found -> found.description().definition().extrasOrNone().firmware())
+                .orElse(ending.firmware());
+    }
+
+    /** A guest may write its firmware state as its last act. Call it before the end, which lets other hosts start. */
+    void publishLastFirmware(VmId vm, List<Definition.SealedFile> files) {
+        Bundle.Vm known = catalog.find(vm).filter(one -> runsHere(one.entry())).orElse(null);
+        Definition definition = known == null ? null : known.definition();
+        if (known == null || definition == null) {
+            return;
+        }
+        Definition.Extras before = definition.extrasOrNone();
+        List<Definition.SealedFile> last = before.firmware().stream()
+                .map(old -> files.stream()
+                        .filter(file -> file.path().equals(old.path()))
+                        .findFirst()
+                        .orElse(old))
+                .toList();
+        if (!last.equals(before.firmware())) {
+            catalog.publishEdit(known.entry(), definition.with(before.withFirmware(last)));
+        }
     }
 
     /** Notes why the VM is down, and that it belongs here if it has to restart elsewhere. */

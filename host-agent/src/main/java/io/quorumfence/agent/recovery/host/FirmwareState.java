@@ -101,6 +101,19 @@ final class FirmwareState {
         return new Reading(files, parts);
     }
 
+    /** Without the files that cannot be read. libvirt deletes the TPM state of a transient VM when that ends. */
+    List<SealedFile> readAgain(List<SealedFile> files) {
+        List<SealedFile> now = new ArrayList<>();
+        for (SealedFile file : files) {
+            try {
+                now.add(copy(Path.of(file.path())));
+            } catch (IOException e) {
+                LOG.debug("cannot copy {}: {}", file.path(), e.getMessage());
+            }
+        }
+        return now;
+    }
+
     /** swtpm keeps what outlives a power cycle in one file of its directory. */
     private static List<Path> stateFiles(Path place) throws IOException {
         if (!Files.isDirectory(place)) {

@@ -277,6 +277,11 @@ public interface Hypervisor {
     /** Why a VM that was missing from the latest list ended, if that is known yet. */
     Optional<End> endOf(VmId vm, String name);
 
+    /** These files of firmware state as they are now, without those that are gone. Any thread. */
+    default List<Definition.SealedFile> readAgain(List<Definition.SealedFile> files) {
+        return List.of();
+    }
+
     /** Whether a VM without a process is known to have crashed. Any thread; it does not call the hypervisor. */
     default boolean hasCrashed(String name) {
         return false;

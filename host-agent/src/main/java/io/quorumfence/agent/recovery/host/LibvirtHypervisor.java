@@ -243,6 +243,11 @@ public final class LibvirtHypervisor implements Hypervisor {
     }
 
     @Override
+    public List<Definition.SealedFile> readAgain(List<Definition.SealedFile> files) {
+        return new FirmwareState(seal).readAgain(files);
+    }
+
+    @Override
     public boolean hasCrashed(String name) {
         return DomainEnds.hasCrashed(LOGS.resolve(name + ".log"));
     }
