@@ -12,7 +12,7 @@ final class DefinitionMutants {
     private DefinitionMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(catalog(), images(), owners(), storedDefinitions(), lastDefinitions(), stoppedVms())
+        return Stream.of(catalog(), images(), owners(), storedDefinitions(), lastDefinitions(), stoppedVms(), lineage())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -21,7 +21,7 @@ final class DefinitionMutants {
         return List.of(
                 agent("stamps-ignore-the-record", "HostCatalog", "recordVersion << VERSION_SHIFT", "0")
                         .shownBy("recovery-orders-by-record"),
-                agent("beats-carry-no-marks", "HostCatalog", "confirmed >= catalog.reached(self)", "true")
+                agent("beats-carry-no-marks", "HostCatalog", "if (isPublished()) {", "if (true) {")
                         .shownBy("recovery-behind"),
                 model("behind-is-no-hold", "Catalog", "return isBehind(entry.vm())", "return Optional.<HostId>empty()")
                         .shownBy("recovery-mark-during-start"),
@@ -45,14 +45,45 @@ final class DefinitionMutants {
         return List.of(
                 agent("erased-host-undefines", "StoppedVms", "seenIn.equals(Optional.of(bootId))", "true")
                         .shownBy("stopped-vm-host-erased"),
-                agent("moved-definition-stays", "StoredDefinitions", "if (isDisplaced(copy)) {", "if (false) {")
+                agent("moved-definition-stays", "DefinitionJudge", "if (isDisplaced(copy)) {", "if (false) {")
                         .shownBy("stopped-vm-undefined"),
                 agent("inquiry-never-lapses", "Inquiries", "open.containsKey(source.inquiry())", "true")
                         .shownBy("stopped-vm-coordinator-dies"),
                 of(PLANNER, "first-definition-wins", "StoredDoubt", "!StoredVm.differ(latest)", "true")
                         .shownBy("stopped-vm-differs"),
-                model("stopped-vm-never-behind", "Catalog", "copy.version() > newestStamp(vm)", "true")
+                model(
+                                "stopped-vm-never-behind",
+                                "Catalog",
+                                "hold(StoredVm.entry(vm, copy, VmEntry.State.STOPPED))",
+                                "Optional.ofNullable(copy.machine().hold())")
                         .shownBy("stopped-vm-ran-unheard"));
+    }
+
+    private static List<Mutant> lineage() {
+        String changes = "DefinitionChanges";
+        return List.of(
+                agent("behind-host-starts", "DefinitionJudge", "behind(copy.vm())", "Optional.<Verdict>empty()")
+                        .shownBy("old-host-boots-first"),
+                agent("later-report-wins", "DefinitionJudge", ".or(() -> unrelated(copy))", "")
+                        .shownBy("restored-stopped-files-go-back"),
+                agent("contested-definition-starts", "DefinitionJudge", ".or(() -> contested(copy))", "")
+                        .shownBy("new-definition-contested"),
+                agent("stored-edit-unmarked", "StoredCopies", "isNews(vm, run, content) ?", "false ?")
+                        .shownBy("edit-unheard"),
+                agent("settled-stamp-ignored", "HostCatalog", "marks.settled() > catalog.reached(host)", "false")
+                        .shownBy("restored-boots-first-files-go-back"),
+                agent("every-change-is-an-edit", changes, "if (current == null\n", "if (true\n")
+                        .shownBy("restored-stopped-files-stay"),
+                agent("backing-files-unread", changes, "needs(all).containsAll(written)", "false")
+                        .shownBy("snapshot-before-crash"),
+                agent("hook-trusts-its-note", "RecoveryCore", "incoming ? Optional.empty() :", "true ? Optional.empty() :")
+                        .shownBy("restored-boots-first-files-are-lost"),
+                agent("doubt-unpublished", "StoredDefinitions", "acts.doubt(vm, stored.name(), verdict.why(), out);", "")
+                        .shownBy("restored-down-files-go-back"),
+                agent("doubt-outlasts-force", "StoredDefinitions", " && !lineage.reported()", "")
+                        .shownBy("restored-down-files-go-back"),
+                agent("doubted-undefine-deletes", "StoppedVms", "!verdict.is(Finding.UNRELATED)", "true")
+                        .shownBy("doubt-undefined"));
     }
 
     private static List<Mutant> images() {
@@ -112,21 +143,21 @@ final class DefinitionMutants {
     private static List<Mutant> storedDefinitions() {
         String file = "StoredDefinitions";
         return List.of(
-                agent("newer-edit-removed", file, "hasOtherDisks && !isNewerEdit(copy, entry)", "hasOtherDisks")
+                agent("newer-edit-removed", "DefinitionJudge", " && !copy.isEditOf(entry)", "")
                         .shownBy("recovery-keeps-newer-edit"),
-                agent("newer-edit-replaced", file, "|| isNewerEdit(copy, entry)", "")
+                agent("newer-edit-replaced", file, "|| copy.isEditOf(entry)", "")
                         .shownBy("recovery-keeps-newer-edit"),
                 agent(
                                 "other-disks-ignored",
-                                file,
+                                "DefinitionJudge",
                                 "KeptDefinitions.hasStaleDisk(copy.disks(), pending, machine)",
                                 "false")
                         .shownBy("recovery-removes-spare-copy"),
-                agent("old-definition-stays", file, "why.isPresent() &&", "false &&")
+                agent("old-definition-stays", file, "verdict.is(Finding.OUTDATED)", "false")
                         .shownBy("recovery-refuses-autostart"),
-                agent("hook-admits-old-definition", "RecoveryCore", "stored.refusal(vm)", "Optional.empty()")
+                agent("hook-admits-old-definition", "RecoveryCore", "(incoming && isSpare)", "true")
                         .shownBy("recovery-refuses-autostart"),
-                agent("hook-ignores-marks", file, "isLeftBehind(copy) && !host.equals(self)", "false")
+                agent("hook-ignores-marks", "DefinitionJudge", "behind(copy.vm())", "Optional.<Verdict>empty()")
                         .shownBy("recovery-refuses-cut-off-host"),
                 agent("own-definition-is-an-edit", "VmStarter", "stored.storing(job.entry, job.definition);", "")
                         .shownBy("recovery-after-broken-start"));

@@ -113,6 +113,11 @@ public record Fault(Kind kind, long atNs, long forNs, int host, int other, Optio
         UPLINK_FLAPS,
         /** Somebody starts every definition that the host has stored; only where a hook asks. */
         STORED_START,
+        /** An operator runs {@code qf vm start} for each VM that its owner has stopped. */
+        STOPPED_VMS_STARTED,
+        HOST_BACKED_UP,
+        /** It loses its power, and goes back to its backup with the {@code SimBackup.OwnFiles} number {@code other}. */
+        HOST_RESTORED,
         /** An operator puts all hosts on hold for {@code other} ms; 0 releases them. */
         HOLD,
         /** Its agent ends, and is not started when the faults end. */

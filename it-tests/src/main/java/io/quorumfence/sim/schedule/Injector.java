@@ -130,6 +130,11 @@ public final class Injector {
             case CLOCK_RATE -> host.changeRate(fault.other() * host.config.rhoPpm());
             case SNAPSHOT, BLOCK_JOB, VM_EDITED, VM_DELETED, VM_CRASHES, STORED_START ->
                 OwnerDraw.happen(cell, Objects.requireNonNull(cell.recovery).owners, host, fault);
+            case STOPPED_VMS_STARTED, HOST_BACKED_UP -> AbsenceDraw.happen(cell, host, fault);
+            case HOST_RESTORED -> {
+                powerLoss(host, fault);
+                AbsenceDraw.happen(cell, host, fault);
+            }
             case GUEST_AILS, HOST_DEGRADED, ALL_HOSTS_DEGRADED, UPLINK_FLAPS -> HealthDraw.happen(cell, host, fault);
             default -> lasting(host, fault);
         }

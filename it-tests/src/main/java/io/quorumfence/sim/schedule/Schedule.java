@@ -157,8 +157,9 @@ public record Schedule(
         until = any ? until : Math.max(until, endNs(faults.stream())); // a story is told to its end
         if (failover.recovers) {
             List<Fault> ailments = HealthDraw.faults(seed, configs, until);
-            faults = Stream.concat(faults.stream(), ailments.stream()).toList();
-            until = Math.max(until, HealthDraw.endNs(ailments));
+            List<Fault> absence = new AbsenceDraw(seed, hosts).faults();
+            faults = Stream.of(faults, ailments, absence).flatMap(List::stream).toList();
+            until = Math.max(until, Math.max(HealthDraw.endNs(ailments), endNs(absence.stream())));
         }
         return new Schedule(
                 seed,

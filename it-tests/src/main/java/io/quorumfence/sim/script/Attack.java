@@ -110,6 +110,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 SecondWriterAttacks.all(),
                 DefinitionAttacks.all(),
                 InventoryAttacks.all(),
+                LineageAttacks.all(),
                 LastDefinitionAttacks.all());
     }
 

@@ -21,7 +21,7 @@ final class InventoryAttacks {
     private static final VmId NEW = new VmId(new UUID(7, 7));
     private static final long REQUEST_MS = 60_000;
     private static final long BOOT_MS = 20_000;
-    private static final int ANY = 0;
+    static final int ANY = 0;
 
     private InventoryAttacks() {}
 
@@ -45,22 +45,22 @@ final class InventoryAttacks {
                 attack("stopped-vm-ran-unheard", "only a heartbeat tells of it", InventoryAttacks::ranUnheard));
     }
 
-    private static void stop(RecoveryStage cell) {
+    static void stop(RecoveryStage cell) {
         cell.home().vms.stop(VM);
         cell.run(3 * START_MS);
     }
 
-    private static VmRequest.Wish wish(RecoveryStage cell, VmId vm, boolean starts, int host, int from) {
+    static VmRequest.Wish wish(RecoveryStage cell, VmId vm, boolean starts, int host, int from) {
         IntFunction<Optional<HostId>> named = n -> n == ANY ? Optional.empty() : Optional.of(cell.h(n).id);
         return new VmRequest.Wish(vm, starts, named.apply(host), named.apply(from), false);
     }
 
-    private static VmRequest start(RecoveryStage cell, VmId vm, int host) {
+    static VmRequest start(RecoveryStage cell, VmId vm, int host) {
         return cell.coordinator.ask(wish(cell, vm, true, host, ANY));
     }
 
     /** @param code empty for a success */
-    private static void mustEnd(RecoveryStage cell, VmRequest request, String code) {
+    static void mustEnd(RecoveryStage cell, VmRequest request, String code) {
         cell.stage.await(REQUEST_MS + START_MS, () -> request.outcome().isPresent());
         cell.stage.must(
                 request.outcome().filter(outcome -> outcome.code().equals(code)).isPresent(),
@@ -77,7 +77,7 @@ final class InventoryAttacks {
         cell.stage.must(!cell.runs(vm), "OWNER", "the stopped VM runs");
     }
 
-    private static void mustRun(RecoveryStage cell, int host, VmSpec spec) {
+    static void mustRun(RecoveryStage cell, int host, VmSpec spec) {
         Optional<VmSpec> live = cell.domains(host).running(spec.vm());
         cell.stage.must(live.equals(Optional.of(spec)), "DEFINITION", "h" + host + " runs " + live + ", not " + spec);
     }

@@ -33,6 +33,9 @@ final class RecoveryObstacles {
         if (shown.startsWith("blocked no-definition") || shown.equals(SimRecovery.NOT_LISTED)) {
             return when(isStartUnpublished(shown), Limit.CATALOG_BEHIND);
         }
+        if (shown.startsWith("held definitions-differ") || shown.startsWith("held definition-gone")) {
+            return when(wentBack() || hasChangedUnwatched(), Limit.CHAIN_IN_DOUBT);
+        }
         if (shown.startsWith("held block-job")) {
             return when(recent.stream().anyMatch(this::isOpenJob), Limit.CHAIN_IN_DOUBT);
         }
@@ -74,6 +77,17 @@ final class RecoveryObstacles {
         return change.kind == Kind.JOB
                 && (!destinations.contains(change.host)
                         || recovery.domains(change.host).stored(vm).isEmpty());
+    }
+
+    private boolean wentBack() {
+        return cell.hosts().stream().anyMatch(host -> recovery.domains(host).wentBack.contains(vm));
+    }
+
+    /** The VM left a disk, and no agent need have seen that before the VM ended. A restore looks the same. */
+    private boolean hasChangedUnwatched() {
+        return recovery.history.of(vm).stream()
+                .anyMatch(change -> (change.kind == Kind.PIVOT && (!change.isNoticed() || change.isNoticedAfterEnd))
+                        || (change.kind == Kind.EDIT && change.noticedInBoot != change.boot));
     }
 
     private boolean hasUnknownOverlay() {

@@ -34,6 +34,9 @@ public final class SimDomains implements VmEvents {
 
     final Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);
 
+    /** VMs whose stored definitions a restore has changed. */
+    final Set<VmId> wentBack = new TreeSet<>();
+
     /** Since when another export is mounted in place of the share. */
     long otherExportNs = Long.MAX_VALUE;
 
@@ -95,7 +98,7 @@ public final class SimDomains implements VmEvents {
         }
     }
 
-    void undefine(VmId vm) {
+    public void undefine(VmId vm) {
         stored.remove(vm);
         autostart.remove(vm);
         changed();

@@ -55,7 +55,7 @@ final class SimMarks {
                 agent.save(process);
             });
         }
-        if (tail.isSteady && !author.equals(host.id)) {
+        if (tail.isSteady) {
             recovery.history.beatRead(host, host.cell.host(author), tail.begunNs);
         }
     }

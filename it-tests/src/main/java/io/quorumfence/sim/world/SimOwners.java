@@ -126,7 +126,7 @@ public final class SimOwners {
         }
     }
 
-    /** Defines a VM that has never run, on a new disk. */
+    /** Defines a VM on a new disk, whatever became of its earlier definitions. */
     public VmSpec define(SimHost host, VmId vm) {
         VmSpec spec = images.write(vm, images.create(SimImages.SHARED), true);
         recovery.domains(host).stored.put(vm, spec);

@@ -1,14 +1,18 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.recovery.core.VmLookup;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmFailure;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -59,6 +63,7 @@ public final class SimRecovery {
     private final List<SimDomains> domains = new ArrayList<>();
     private final List<SimRecoveryAgent> agents = new ArrayList<>();
     private final List<SimPlanner> planners = new ArrayList<>();
+    private final Map<HostId, SimBackup> backups = new HashMap<>();
     private boolean isFollowDue;
 
     /** No VM may run yet. */
@@ -108,9 +113,44 @@ public final class SimRecovery {
 
     /** A host that is off loses its catalog and its stored definitions. */
     public void reinstall(SimHost host) {
-        agent(host).wipe();
+        agent(host).files = SimRecoveryAgent.Files.NONE;
         List.copyOf(domains(host).stored.keySet()).forEach(domains(host)::undefine);
         history.forget(host);
+    }
+
+    public SimBackup backUp(SimHost host) {
+        backups.put(host.id, new SimBackup(this, host));
+        return lastBackup(host).orElseThrow();
+    }
+
+    public Optional<SimBackup> lastBackup(SimHost host) {
+        return Optional.ofNullable(backups.get(host.id));
+    }
+
+    /** As {@code qf vm start}, through the newest coordinator. */
+    public void askToStart(VmId vm) {
+        planners.get(planners.size() - 1).ask(new VmRequest.Wish(vm, true, Optional.empty(), Optional.empty(), false));
+    }
+
+    /** As {@code qf vm define --force}, with this definition or else the catalog's. */
+    public void choose(SimHost host, VmId vm, Optional<VmSpec> spec) {
+        agent(host).now(process -> {
+            VmLookup found = VmLookup.of(new VmLookup.Request(vm.toString()), process.core, process.view());
+            VmSpec chosen = spec.orElseGet(
+                    () -> images.read(found.matches().get(0).definition().persistent()));
+            domains(host).stored.put(vm, chosen);
+            history.add(VmChange.Kind.EDIT, host, chosen, () -> chosen.equals(domains(host).stored.get(vm)));
+            process.core.defined(new VmLookup.Defined(vm, chosen.text()), host.nowNs());
+        });
+    }
+
+    /** As {@code qf vm retry --force}. */
+    public void force(SimHost through, VmId vm) {
+        agent(through).now(process -> {
+            RecoveryCalls.Run run =
+                    new RecoveryCalls.Run(vm, process.core.catalog().entries().lastRun(vm));
+            process.core.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null), process.view());
+        });
     }
 
     /** An operator drains the host. */

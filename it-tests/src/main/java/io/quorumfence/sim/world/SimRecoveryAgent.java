@@ -18,14 +18,18 @@ import org.jspecify.annotations.Nullable;
 final class SimRecoveryAgent {
     private static final long SOON_NS = 50 * SimCell.MILLI;
 
+    /** What the host's disk holds. */
+    record Files(Bundle catalog, @Nullable List<LocalCopy> copies) {
+        static final Files NONE = new Files(Bundle.of(List.of()), null);
+    }
+
     final SimHost host;
     final Map<VmId, SimMigrations.Note> migrationNotes = new TreeMap<>();
     boolean areFeedsStalled;
+    Files files = Files.NONE;
 
     private final SimRecovery recovery;
     private @Nullable SimRecoveryProcess process;
-    private Bundle savedCatalog = Bundle.of(List.of());
-    private @Nullable List<LocalCopy> savedCopies;
     private long savedSequence;
     private long savedRevision;
     private long scanDueNs;
@@ -42,10 +46,11 @@ final class SimRecoveryAgent {
         }
         if (process == null || process.number != host.agent.process()) {
             process = new SimRecoveryProcess(host, recovery);
-            process.core.catalog().merge(savedCatalog);
-            Optional.ofNullable(savedCopies).ifPresent(process.core::remember);
+            process.core.catalog().merge(files.catalog);
+            Optional.ofNullable(files.copies).ifPresent(process.core::remember);
             savedSequence = process.core.catalog().entries().sequence();
             savedRevision = 0;
+            process.marks = process.core.catalog().marks();
             process.migrations.adopt();
             recovery.stops.adopt(process);
         }
@@ -56,22 +61,17 @@ final class SimRecoveryAgent {
         return host.agent.isResponsive() ? present() : Optional.empty();
     }
 
-    void wipe() {
-        savedCatalog = Bundle.of(List.of());
-        savedCopies = null;
-    }
-
     /** Writes what has changed to the disk, and wakes the peers' long polls. */
     void save(SimRecoveryProcess from) {
         if (from.core.copiesRevision() != savedRevision) {
             savedRevision = from.core.copiesRevision();
-            savedCopies = from.core.copies();
+            files = new Files(files.catalog, from.core.copies());
         }
         HostCatalog catalog = from.core.catalog();
         if (catalog.entries().sequence() != savedSequence) {
             savedSequence = catalog.entries().sequence();
             Catalog.Changes all = catalog.entries().since(0);
-            savedCatalog = new Bundle(
+            Bundle saved = new Bundle(
                     all.vms().stream()
                             .flatMap(entry -> catalog.find(entry.vm()).stream())
                             .toList(),
@@ -81,6 +81,7 @@ final class SimRecoveryAgent {
                     all.origins(),
                     catalog.bundle(all.storedVms().stream().map(StoredVm::vm).toList(), null)
                             .stored());
+            files = new Files(saved, files.copies);
             recovery.followSoon();
         }
     }

@@ -37,7 +37,12 @@ final class VmChange {
     /** By host: it has read a beat that must have carried the mark. */
     final boolean[] isMarked;
 
+    /** By host: since when it lacks the change that it had, because its files went back to a backup. */
+    final long[] lostNs;
+
     long visibleSinceNs;
+    int noticedInBoot = -1;
+
     /** The VM ended, or its host rebooted, before an agent there had seen it. */
     boolean isNoticedAfterEnd;
 
@@ -52,14 +57,15 @@ final class VmChange {
         fedNs = new long[host.cell.size()];
         isMarked = new boolean[fedNs.length];
         Arrays.fill(fedNs, NEVER);
+        lostNs = fedNs.clone();
     }
 
     boolean isNoticed() {
-        return isFedTo(host);
+        return fedNs[host.index] != NEVER;
     }
 
     boolean isFedTo(SimHost reader) {
-        return fedNs[reader.index] != NEVER;
+        return fedNs[reader.index] != NEVER && lostNs[reader.index] == NEVER;
     }
 
     boolean isKnownTo(SimHost reader) {

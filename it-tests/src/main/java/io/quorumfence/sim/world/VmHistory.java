@@ -91,6 +91,17 @@ final class VmHistory {
                 });
     }
 
+    /** The host's files are gone or have gone back. Its beats still say what it had noticed. */
+    void lose(SimHost host) {
+        Stream.concat(changes.values().stream().flatMap(List::stream), optionalEdits.stream())
+                .forEach(change -> {
+                    change.isMarked[host.index] = false;
+                    if (change.isFedTo(host)) {
+                        change.lostNs[host.index] = cell.time.nowNs();
+                    }
+                });
+    }
+
     /** @param scans whether a host's agent is past its start and gets answers from libvirt */
     void look(Predicate<SimHost> scans) {
         long nowNs = cell.time.nowNs();
@@ -125,6 +136,7 @@ final class VmHistory {
                     change.visibleSinceNs = nowNs;
                 } else if (isWellSince(change.host, change.host, change.visibleSinceNs)) {
                     change.fedNs[change.host.index] = nowNs;
+                    change.noticedInBoot = change.host.boots;
                     change.isNoticedAfterEnd =
                             change.host.boots != change.boot || !change.host.vms.isRunning(change.spec.vm());
                 }
@@ -133,7 +145,8 @@ final class VmHistory {
             for (SimHost to : cell.hosts()) {
                 for (int from = 0; from < cell.size() && !change.isFedTo(to); from++) {
                     if (change.isFedTo(cell.host(from)) && isWellSince(cell.host(from), to, change.fedNs[from])) {
-                        change.fedNs[to.index] = nowNs;
+                        change.fedNs[to.index] = Math.min(change.fedNs[to.index], nowNs);
+                        change.lostNs[to.index] = VmChange.NEVER;
                     }
                 }
             }

@@ -210,7 +210,7 @@ public final class HostCatalog {
         }
         // The next beat replaces the one that has told this host of its loss.
         long lost = catalog.omitted(self) > catalog.reached(self) ? catalog.omitted(self) : 0;
-        long settled = Math.max(catalog.settled(self), lost);
+        long settled = Math.max(Math.max(confirmed, catalog.settled(self)), lost);
         if (isPublished()) {
             return new BeatMarks(List.of(), 0, settled);
         }

@@ -54,12 +54,13 @@ class MarkExchangeTest {
     }
 
     @Test
-    void everyReadOfAnotherHostsBeatReportsItsMarksFirst() throws Exception {
+    void everyReadOfABeatReportsItsMarksFirst() throws Exception {
         bench.format(S1);
         StorageAgent writer = marking(bench.agent(H1, S1).opened(S1));
         StorageAgent reader = marking(bench.agent(H2, S1).opened(S1));
         writer.goodBeat(S1);
-        assertThat(reads).isEmpty();
+        assertThat(reads).containsExactly(OF_H1);
+        reads.clear();
 
         assertThat(reader.goodBeat(S1).beats()).containsEntry(H1, Slot.of(beat(H1, 1)));
         reader.scan(S1);

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.recovery.Balloon;
-import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.List;
@@ -55,7 +54,7 @@ class BalloonMovesTest {
     @Test
     void aMoveReachesThePeersWithoutAMarkThatWouldHoldTheVm() {
         assertThat(scan(1_024)).isEqualTo(1_024);
-        assertThat(host.core.catalog().marks()).isEqualTo(BeatMarks.NONE);
+        assertThat(host.core.catalog().isPublished()).isTrue();
 
         peer.follow(host);
         assertThat(Balloon.sizeMiB(peer.entry(), true)).isEqualTo(1_024);

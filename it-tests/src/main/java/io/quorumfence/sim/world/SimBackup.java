@@ -1,0 +1,53 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.VmId;
+import java.util.Map;
+import java.util.Set;
+
+/** A backup of one host's system disk: libvirt's definitions, and the files of recovery. */
+public final class SimBackup {
+    /** What a restore does to the files of recovery. */
+    public enum OwnFiles {
+        GO_BACK,
+        STAY,
+        ARE_LOST
+    }
+
+    private final SimRecovery recovery;
+    private final SimHost host;
+    private final Map<VmId, VmSpec> stored;
+    private final Set<VmId> autostart;
+    private final SimRecoveryAgent.Files files;
+
+    SimBackup(SimRecovery recovery, SimHost host) {
+        this.recovery = recovery;
+        this.host = host;
+        stored = Map.copyOf(recovery.domains(host).stored);
+        autostart = Set.copyOf(recovery.domains(host).autostart);
+        files = recovery.agent(host).files;
+    }
+
+    /** The host must be off. A VM that its owner has deleted since the backup is left out. */
+    public void restore(OwnFiles own) {
+        SimDomains domains = recovery.domains(host);
+        Map<VmId, VmSpec> before = Map.copyOf(domains.stored);
+        domains.stored.clear();
+        domains.stored.putAll(stored);
+        domains.stored.keySet().removeIf(vm -> recovery.history
+                .last(vm, change -> change.kind == VmChange.Kind.UNDEFINE)
+                .isPresent());
+        domains.autostart.clear();
+        autostart.stream().filter(domains.stored::containsKey).forEach(domains.autostart::add);
+        before.forEach((vm, spec) -> {
+            if (!spec.equals(domains.stored.get(vm))) {
+                domains.wentBack.add(vm);
+            }
+        });
+        domains.stored.keySet().stream().filter(vm -> !before.containsKey(vm)).forEach(domains.wentBack::add);
+        if (own != OwnFiles.STAY) {
+            recovery.agent(host).files = own == OwnFiles.GO_BACK ? files : SimRecoveryAgent.Files.NONE;
+            recovery.history.lose(host);
+        }
+        host.note("is restored to " + domains.stored.values() + "; the files of recovery " + own);
+    }
+}
