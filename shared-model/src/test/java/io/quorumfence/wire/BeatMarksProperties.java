@@ -49,6 +49,20 @@ class BeatMarksProperties {
         }
     }
 
+    @Property(tries = 200, seed = "32")
+    void theSettledStampTakesOnlyTheRoomThatTheMarksLeave(
+            @ForAll long seed, @ForAll @IntRange(max = 20) int count, @ForAll @IntRange(min = 3, max = 40) int room) {
+        BeatMarks plain = marks(seed, count);
+        BeatMarks marks = new BeatMarks(plain.newest(), plain.omitted(), 77);
+        List<UUID> without = MarkTail.of(plain, room);
+        boolean fits = Math.max(3, without.size()) + 2 <= room;
+
+        BeatMarks read = MarkTail.read(MarkTail.of(marks, room));
+
+        assertThat(read.settled()).isEqualTo(fits ? 77 : 0);
+        assertThat(new BeatMarks(read.newest(), read.omitted())).isEqualTo(MarkTail.read(without));
+    }
+
     /** The ids are drawn from the few that could be taken for the separator, or turn into it. */
     @Property(tries = 500, seed = "32")
     void nilIdsAndZeroNumbersAreNotTakenForTheSeparator(@ForAll long seed) {

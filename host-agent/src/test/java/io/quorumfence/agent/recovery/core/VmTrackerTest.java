@@ -4,8 +4,14 @@ import static io.quorumfence.agent.recovery.core.CoreHost.MINUTE_NS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Definition.Extras;
+import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
+import io.quorumfence.model.recovery.PlannedStop;
+import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmEntry.State;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +66,51 @@ class VmTrackerTest {
         assertThat(host.entry().state()).isEqualTo(expected);
         assertThat(host.entry().profile().resumes()).isEqualTo(expected == State.LOST);
         assertThat(host.entry().profile().startsAtBoot()).isEqualTo(expected == State.LOST);
+    }
+
+    private static List<SealedFile> tpm(String content) {
+        return List.of(new SealedFile("/tpm", content));
+    }
+
+    private List<SealedFile> firmwareOnOtherHost() {
+        CoreHost other = new CoreHost(CoreHost.H2);
+        other.core.catalog().merge(host.core.catalog().bundle(List.of(CoreHost.VM), null));
+        return other.core.firmwareFor(CoreHost.VM, other.cell());
+    }
+
+    private void runWithTpm(String persistent) {
+        host.definition = new Definition("<domain/>", persistent, false, Extras.NONE.withFirmware(tpm("earlier")));
+        host.scan();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "<domain/>, STOPPED, false, false,",
+        "<domain/>, STOPPED, false, false, RESTART",
+        "<domain/>, STOPPED, false, true, CELL_SHUTDOWN",
+        "<domain/>, STOPPED, false, true,",
+        "<domain/>, STOPPED, true, false,",
+        "<domain/>, CRASHED, false, false,",
+        "'', CRASHED, false, false,"
+    })
+    void everyEndPublishesTheLastFirmwareState(
+            String persistent, End end, boolean fenced, boolean shutsDown, @Nullable PlannedStop plan) {
+        runWithTpm(persistent);
+        if (plan != null) {
+            host.core.stops().order(new StopCalls.Stop(CoreHost.VM, host.entry().at(), 300_000, false, plan), 0);
+        }
+        host.active = null;
+        host.ending = new Scan.Ending(Optional.of(end), fenced, shutsDown, tpm("last"));
+        host.scan();
+        assertThat(firmwareOnOtherHost()).isEqualTo(tpm("last"));
+    }
+
+    @Test
+    void aCrashWhileLibvirtHangsPublishesTheLastFirmwareState() {
+        runWithTpm("<domain/>");
+        host.core.crashedUnattended(host.entry(), tpm("last"));
+        assertThat(host.entry().state()).isEqualTo(State.CRASHED);
+        assertThat(firmwareOnOtherHost()).isEqualTo(tpm("last"));
     }
 
     @Test

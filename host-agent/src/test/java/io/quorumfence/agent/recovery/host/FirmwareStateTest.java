@@ -51,6 +51,16 @@ class FirmwareStateTest {
     }
 
     @Test
+    void readsWhatAVmHasLeftAndSkipsWhatLibvirtHasDeleted() throws IOException {
+        List<SealedFile> running = read(LOCAL).files();
+        assertThat(new FirmwareState(seal).readAgain(running)).isEqualTo(running);
+        Files.writeString(file, "last key");
+        assertThat(seal.open(new FirmwareState(seal).readAgain(running).get(0))).hasContent("last key");
+        Files.delete(file);
+        assertThat(new FirmwareState(seal).readAgain(running)).isEmpty();
+    }
+
+    @Test
     void changesItsCopyOnlyWithTheState() throws IOException {
         List<SealedFile> first = read(LOCAL).files();
         assertThat(read(LOCAL).files()).hasSize(1).isEqualTo(first);
