@@ -82,6 +82,8 @@ final class DefinitionMutants {
                         .shownBy("restored-down-files-go-back"),
                 agent("doubt-outlasts-force", "StoredDefinitions", " && !lineage.reported()", "")
                         .shownBy("restored-down-files-go-back"),
+                of(PLANNER, "author-has-its-change", "Holds", "confirmations.isLost(change)", "false")
+                        .shownBy("change-lost-for-good"),
                 agent("doubted-undefine-deletes", "StoppedVms", "!verdict.is(Finding.UNRELATED)", "true")
                         .shownBy("doubt-undefined"));
     }

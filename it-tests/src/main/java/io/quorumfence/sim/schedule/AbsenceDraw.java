@@ -11,11 +11,11 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 
 /**
- * In a third of the cells with recovery, the first host is away while its VM changes, or goes back to a backup. It may
- * then boot before the others. Drawn from its own sequence.
+ * In a cell with recovery, the first host is away while its VM changes, or goes back to a backup. It may then boot
+ * before the others. Drawn from its own sequence.
  */
 final class AbsenceDraw {
-    private static final long SALT = 0xab5e_0ce0_0000_0001L;
+    private static final long SALT = 0x18da_0ce0_0000_0001L;
     private static final long SECOND_NS = 1_000 * SimCell.MILLI;
 
     private final SplittableRandom random;
@@ -28,8 +28,9 @@ final class AbsenceDraw {
         this.hosts = hosts;
     }
 
-    List<Fault> faults() {
-        switch (random.nextInt(6)) {
+    /** Empty for all but one of so many seeds. */
+    List<Fault> faults(int seeds) {
+        switch (random.nextInt(2 * seeds)) {
             case 0 -> away();
             case 1 -> restored();
             default -> {}
@@ -42,7 +43,7 @@ final class AbsenceDraw {
         int leaves = faults.size();
         next(Kind.HOST_SHUT_DOWN, 0, 0, 1);
         next(Kind.STOPPED_VMS_STARTED, 0, 0, 0);
-        atNs += 8 * SECOND_NS;
+        atNs += 10 * SECOND_NS;
         for (int host = 1; host < hosts; host++) {
             change(host);
         }
@@ -70,15 +71,15 @@ final class AbsenceDraw {
     /** Ends the absence that the fault with this index has begun. */
     private void returns(int leaves) {
         atNs += random.nextLong(4 * SECOND_NS);
-        if (random.nextBoolean()) {
+        if (random.nextInt(3) > 0) {
             for (int host = 1; host < hosts; host++) {
-                faults.add(new Fault(Kind.HOST_SHUT_DOWN, atNs, 20 * SECOND_NS, host, 1));
+                faults.add(new Fault(Kind.HOST_SHUT_DOWN, atNs, 30 * SECOND_NS, host, 1));
             }
             atNs += 3 * SECOND_NS;
         }
         Fault gone = faults.get(leaves);
         faults.set(leaves, new Fault(gone.kind(), gone.atNs(), atNs - gone.atNs() + 1, 0, gone.other()));
-        atNs += random.nextLong(8 * SECOND_NS);
+        atNs += random.nextLong(20 * SECOND_NS);
         next(Kind.STORED_START, 0, 0, 0);
         next(Kind.STOPPED_VMS_STARTED, SECOND_NS, 0, 0);
     }

@@ -55,6 +55,12 @@ final class InstalledDraw {
         if (oneIn(12)) {
             add(Fault.Kind.LATENCY_FOR_ALL, Schedule.WARM_UP_NS, Fault.FOR_GOOD, 0, random.nextInt(1, 250));
         }
+        List<Fault> absence = new AbsenceDraw(seed, hosts).faults(10);
+        if (!absence.isEmpty()) {
+            // Most of the other events would keep its first steps from happening.
+            faults.removeIf(fault -> fault.kind() != Fault.Kind.STORAGE_CHANGE);
+            faults.addAll(absence);
+        }
         long untilNs = Math.max(atNs, Schedule.endNs(faults.stream())) + SECOND;
         return new Schedule(
                 seed,

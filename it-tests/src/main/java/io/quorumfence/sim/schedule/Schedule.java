@@ -157,7 +157,7 @@ public record Schedule(
         until = any ? until : Math.max(until, endNs(faults.stream())); // a story is told to its end
         if (failover.recovers) {
             List<Fault> ailments = HealthDraw.faults(seed, configs, until);
-            List<Fault> absence = new AbsenceDraw(seed, hosts).faults();
+            List<Fault> absence = new AbsenceDraw(seed, hosts).faults(3);
             faults = Stream.of(faults, ailments, absence).flatMap(List::stream).toList();
             until = Math.max(until, Math.max(HealthDraw.endNs(ailments), endNs(absence.stream())));
         }

@@ -38,6 +38,7 @@ final class LineageAttacks {
                                 autostart("unchanged-vm-boots-first", "another VM changed", LineageAttacks::unchanged),
                                 attack("edit-unheard", "the only other host is off", LineageAttacks::editUnheard),
                                 attack("edit-while-behind", "on a host that was away", LineageAttacks::editBehind),
+                                attack("change-lost-for-good", "only a coordinator heard", LineageAttacks::lostForGood),
                                 attack("edit-without-agent", "it raises no doubt", LineageAttacks::editWithoutAgent),
                                 attack("snapshot-before-crash", "no agent saw it", LineageAttacks::lateSnapshot),
                                 attack("doubt-chosen-here", "an operator keeps the old disk", LineageAttacks::keepOld),
@@ -253,6 +254,20 @@ final class LineageAttacks {
         cell.h(2).vms.crash(VM);
         restore(cell, own);
         cell.recovery.startCoordinator();
+        cell.mustRunAs(latest, BOOT_MS);
+    }
+
+    private static void lostForGood(RecoveryStage cell) {
+        cell.recovery.stallFeeds(cell.h(2), true);
+        cell.recovery.stallFeeds(cell.h(3), true);
+        Optional<VmSpec> latest = leaveDiskAfterBackup(cell);
+        cell.loseFirstHost();
+        restore(cell, OwnFiles.GO_BACK);
+        cell.recovery.stallFeeds(cell.h(2), false);
+        cell.recovery.stallFeeds(cell.h(3), false);
+        mustStayOff(cell);
+        cell.mustShow("held catalog-behind");
+        cell.recovery.choose(cell.h(1), VM, latest);
         cell.mustRunAs(latest, BOOT_MS);
     }
 

@@ -57,9 +57,10 @@ final class RecoveryObstacles {
         return destinations.stream().allMatch(change::isFedTo);
     }
 
-    /** Only a host that is out of the cell may have it. */
+    /** Only a host that is out of the cell may have it, or a restore has taken it from its host. */
     private boolean isStranded(VmChange change) {
-        return !destinations.contains(change.host) && !isEverywhere(change);
+        return (!destinations.contains(change.host) || change.lostNs[change.host.index] != VmChange.NEVER)
+                && !isEverywhere(change);
     }
 
     /** A VM may be missing from the list only if not even a beat can have told of its last start. */

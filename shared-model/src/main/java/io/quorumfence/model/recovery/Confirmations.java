@@ -1,6 +1,7 @@
 package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -11,6 +12,9 @@ public final class Confirmations {
     private final Map<HostId, Map<HostId, Long>> reached = new HashMap<>();
     private final Set<HostId> older = new HashSet<>();
 
+    /** By VM, the change that its author has named and does not have. */
+    private final Map<VmId, Catalog.Change> lost = new HashMap<>();
+
     /** Notes changes that came from the host's agent itself. */
     public void note(HostId from, Catalog.Changes changes) {
         Catalog.Sync sync = changes.sync();
@@ -19,9 +23,29 @@ public final class Confirmations {
             return;
         }
         older.remove(from);
+        noteLosses(from, changes, sync);
         sync.reached()
                 .forEach(row ->
                         reached.computeIfAbsent(from, host -> new HashMap<>()).put(row.host(), row.stamp()));
+    }
+
+    /** An agent feeds a change of its own together with the entry, unless it only knows of it from its old beat. */
+    private void noteLosses(HostId from, Catalog.Changes changes, Catalog.Sync sync) {
+        sync.announced().stream()
+                .filter(change -> change.by().equals(from))
+                .forEach(change -> lost.put(change.vm(), change));
+        changes.vms().forEach(entry -> found(from, entry.vm(), entry.stamp()));
+        changes.storedVms().forEach(row -> row.on(from).ifPresent(copy -> found(from, row.vm(), copy.version())));
+    }
+
+    private void found(HostId on, VmId vm, long stamp) {
+        lost.computeIfPresent(vm, (id, change) -> change.by().equals(on) && stamp >= change.stamp() ? null : change);
+    }
+
+    /** Whether the change's author no longer has it, as after a restore. It fetches it if another agent has it. */
+    public boolean isLost(Catalog.Change change) {
+        Catalog.Change named = lost.get(change.vm());
+        return named != null && named.stamp() == change.stamp();
     }
 
     /** The stamp up to which the reader has all changes of the author. */

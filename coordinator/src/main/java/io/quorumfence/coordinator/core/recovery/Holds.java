@@ -31,10 +31,11 @@ final class Holds {
     /** A coordinator gets no definitions, so an entry that only it has heard of starts nowhere. */
     Optional<Machine.Hold> unshared(VmEntry entry) {
         return catalog.latestChange(entry.vm())
-                .filter(change -> reports.entrySet().stream()
-                        .noneMatch(host -> host.getKey().equals(change.by())
-                                || host.getValue().isOlder()
-                                || confirmations.has(host.getKey(), change)))
+                .filter(change -> reports.containsKey(change.by())
+                        ? confirmations.isLost(change)
+                        : reports.entrySet().stream()
+                                .noneMatch(
+                                        host -> host.getValue().isOlder() || confirmations.has(host.getKey(), change)))
                 .map(change -> new Machine.Hold(
                         Machine.Hold.BEHIND, change.by() + " made a change that has not reached the other hosts"));
     }

@@ -151,7 +151,7 @@ final class OwnerActs {
                 List.of(),
                 machine);
         Definition definition = found.description().definition().with(extras);
-        if (isAct) {
+        if (isAct || catalog.entries().isBehind(entry.vm()).isPresent()) {
             catalog.publishRun(next, definition);
         } else {
             catalog.publishEdit(next, definition);

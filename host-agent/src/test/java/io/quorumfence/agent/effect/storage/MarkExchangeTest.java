@@ -67,14 +67,15 @@ class MarkExchangeTest {
         MailEntry mail = new MailEntry(H2, H1, 1, new FenceToken(5), MailStage.HOLD, 2);
         reader.lanes.execute(new StorageCommand.MailRound(S1, 7, H1, mail));
         reader.await(StorageObservation.MailRoundDone.class);
-        assertThat(reads).containsExactly(OF_H1, OF_H1, OF_H1);
+        Read own = new Read("h2", MARKS, true);
+        assertThat(reads).containsExactly(OF_H1, own, OF_H1, own, OF_H1);
 
         reads.clear();
         writer.ownMarks = () -> BeatMarks.NONE;
         writer.marksRead = (host, marks) -> {};
         writer.goodBeat(S1);
         reader.scan(S1);
-        assertThat(reads).isEmpty();
+        assertThat(reads).containsExactly(own);
     }
 
     @Test
