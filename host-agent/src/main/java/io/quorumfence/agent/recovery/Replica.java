@@ -82,8 +82,12 @@ final class Replica {
 
     /** Takes no lock, so that a heartbeat never waits for recovery. The next call merges the marks. */
     void heard(HostId host, BeatMarks said) {
-        // This host's first new beat may follow its last old one before the next call, and says less.
-        heard.merge(host, said, (old, now) -> now.settled() < old.settled() ? old : now);
+        // This host's own last beat is read only once, and a storage that lags has an older one.
+        heard.merge(host, said, (old, now) -> newestStamp(now) < newestStamp(old) ? old : now);
+    }
+
+    private static long newestStamp(BeatMarks marks) {
+        return marks.newest().stream().mapToLong(BeatMarks.Mark::stamp).reduce(marks.settled(), Math::max);
     }
 
     /** As of the latest {@link #updateMarks}. Takes no lock. */

@@ -43,7 +43,7 @@ final class DefinitionMutants {
 
     private static List<Mutant> stoppedVms() {
         return List.of(
-                agent("erased-host-undefines", "StoppedVms", "seenIn.equals(Optional.of(bootId))", "true")
+                agent("erased-host-undefines", "StoppedVms", "seen.filter(local::isDeletion).isPresent()", "true")
                         .shownBy("stopped-vm-host-erased"),
                 agent("moved-definition-stays", "DefinitionJudge", "if (isDisplaced(copy)) {", "if (false) {")
                         .shownBy("stopped-vm-undefined"),
@@ -84,7 +84,7 @@ final class DefinitionMutants {
                         .shownBy("restored-down-files-go-back"),
                 of(PLANNER, "author-has-its-change", "Holds", "confirmations.isLost(change)", "false")
                         .shownBy("change-lost-for-good"),
-                agent("doubted-undefine-deletes", "StoppedVms", "!verdict.is(Finding.UNRELATED)", "true")
+                agent("doubted-undefine-deletes", "StoredDefinitions", "!judge.of(copy).is(Finding.UNRELATED)", "true")
                         .shownBy("doubt-undefined"));
     }
 

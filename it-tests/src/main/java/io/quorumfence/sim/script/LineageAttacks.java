@@ -10,6 +10,7 @@ import static io.quorumfence.sim.script.RecoveryStage.VM;
 import static io.quorumfence.sim.script.RecoveryStage.attack;
 
 import io.quorumfence.coordinator.core.recovery.VmRequest;
+import io.quorumfence.model.HostId;
 import io.quorumfence.sim.schedule.Fault;
 import io.quorumfence.sim.world.SimBackup;
 import io.quorumfence.sim.world.SimBackup.OwnFiles;
@@ -220,8 +221,10 @@ final class LineageAttacks {
         VmSpec latest = raiseDoubt(cell, OwnFiles.GO_BACK);
         cell.domains(1).undefine(VM);
         cell.run(2 * START_MS);
-        mustEnd(cell, start(cell, VM, 1), "");
-        mustRun(cell, 1, latest);
+        mustEnd(cell, start(cell, VM, 1), "definition-gone");
+        Optional<HostId> any = Optional.empty();
+        mustEnd(cell, cell.coordinator.ask(new VmRequest.Wish(VM, true, any, any, true)), "");
+        cell.mustRunAs(Optional.of(latest), START_MS);
     }
 
     private static void restoredDown(RecoveryStage cell, OwnFiles own) {

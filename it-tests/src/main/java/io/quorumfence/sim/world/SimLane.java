@@ -207,6 +207,9 @@ public final class SimLane {
     private void open() {
         shut = false;
         wasOpen = true;
+        if (host.cell.recovery != null) {
+            host.cell.recovery.marks.opens(host, storage);
+        }
         host.agent.offer(
                 new StorageObservation.LaneOpened(storage.id, Layout.standard().ballotRoom()));
     }

@@ -34,13 +34,26 @@ final class SimMarks {
         }
     }
 
+    /** A lane that opens has read its host's own last beat. */
+    void opens(SimHost host, SimStorage storage) {
+        storage.beat(host.id).ifPresent(beat -> read(host, storage, host.id, Slot.of(beat)));
+    }
+
     /** The host's lane has read this. Recovery gets the marks before the fencing core gets the beats. */
     void read(SimHost host, SimStorage storage, StorageObservation result) {
         if (result instanceof StorageObservation.BeatRoundDone round) {
-            round.beats().forEach((author, slot) -> read(host, storage, author, slot));
+            readPeers(host, storage, round.beats());
         } else if (result instanceof StorageObservation.BeatsScanned scan) {
-            scan.beats().forEach((author, slot) -> read(host, storage, author, slot));
+            readPeers(host, storage, scan.beats());
         }
+    }
+
+    private void readPeers(SimHost host, SimStorage storage, Map<HostId, Slot<Beat>> beats) {
+        beats.forEach((author, slot) -> {
+            if (!author.equals(host.id)) {
+                read(host, storage, author, slot);
+            }
+        });
     }
 
     private void read(SimHost host, SimStorage storage, HostId author, Slot<Beat> slot) {

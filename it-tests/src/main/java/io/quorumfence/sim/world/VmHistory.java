@@ -78,7 +78,9 @@ final class VmHistory {
     void beatRead(SimHost reader, SimHost author, long begunNs) {
         for (List<VmChange> all : changes.values()) {
             for (VmChange change : all) {
-                change.isMarked[reader.index] |= change.host == author && change.fedNs[author.index] <= begunNs;
+                change.isMarked[reader.index] |= change.host == author
+                        && change.fedNs[author.index] <= begunNs
+                        && begunNs < change.lostNs[author.index];
             }
         }
     }
@@ -96,7 +98,7 @@ final class VmHistory {
         Stream.concat(changes.values().stream().flatMap(List::stream), optionalEdits.stream())
                 .forEach(change -> {
                     change.isMarked[host.index] = false;
-                    if (change.isFedTo(host)) {
+                    if (change.isFedTo(host) || (change.host == host && !change.isNoticed())) {
                         change.lostNs[host.index] = cell.time.nowNs();
                     }
                 });
@@ -136,6 +138,7 @@ final class VmHistory {
                     change.visibleSinceNs = nowNs;
                 } else if (isWellSince(change.host, change.host, change.visibleSinceNs)) {
                     change.fedNs[change.host.index] = nowNs;
+                    change.lostNs[change.host.index] = VmChange.NEVER;
                     change.noticedInBoot = change.host.boots;
                     change.isNoticedAfterEnd =
                             change.host.boots != change.boot || !change.host.vms.isRunning(change.spec.vm());

@@ -46,7 +46,7 @@ public enum RecoveryRefusal implements RefusalCode {
                     + " Define the VM with it only if an external snapshot made it and the VM ran on it."),
     DEFINITION_GONE(
             "definition-gone",
-            "The VM's definition disappeared from its host across a reboot.",
+            "The VM's definition disappeared from its host across a reboot, or while it was in doubt.",
             "If the VM was deleted, run qf vm forget VM. If not, define it again."),
     IMAGE_LOCKED(
             "image-locked",

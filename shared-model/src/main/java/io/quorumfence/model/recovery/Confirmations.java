@@ -4,6 +4,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -27,6 +28,12 @@ public final class Confirmations {
         sync.reached()
                 .forEach(row ->
                         reached.computeIfAbsent(from, host -> new HashMap<>()).put(row.host(), row.stamp()));
+    }
+
+    /** The host has a new agent process, whose first feed will show what it still has of these changes. */
+    public void restarted(HostId host, List<Catalog.Change> latest) {
+        reached.remove(host);
+        latest.stream().filter(change -> change.by().equals(host)).forEach(change -> lost.put(change.vm(), change));
     }
 
     /** An agent feeds a change of its own together with the entry, unless it only knows of it from its old beat. */

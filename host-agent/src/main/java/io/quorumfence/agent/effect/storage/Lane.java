@@ -182,7 +182,7 @@ final class Lane implements Runnable {
 
     private LaneSession open() throws LaneGoneException, LaneShutException, InterruptedException {
         StorageLink started = startProcess();
-        LaneSession session = new LaneOpening(scope, this::pause).open(started);
+        LaneSession session = new LaneOpening(scope, this::pause, marks).open(started);
         session.exchange(marks);
         synchronized (this) {
             open = true;

@@ -25,8 +25,15 @@ final class LaneOpening {
     private final LaneScope scope;
     private final HeaderCodec headers;
     private final Pause pause;
+    private final MarkExchange marks;
 
     LaneOpening(LaneScope scope, Pause pause) {
+        this(scope, pause, MarkExchange.NONE);
+    }
+
+    /** @param marks gets those of this host's last beat, which the lane is about to overwrite */
+    LaneOpening(LaneScope scope, Pause pause, MarkExchange marks) {
+        this.marks = marks;
         this.scope = scope;
         this.pause = pause;
         headers = new HeaderCodec(scope.keys());
@@ -136,7 +143,7 @@ final class LaneOpening {
                     blocks.openMail(suspect, self, scope.members().get(suspect), scope.self(), pairs.get(2 + suspect)));
         }
         return new OwnEntries(
-                blocks.openBeat(self, scope.self(), pairs.get(0)),
+                blocks.openBeat(self, scope.self(), pairs.get(0), found -> marks.read(scope.self(), found)),
                 ballots.open(self, pairs.get(1), process::read),
                 ballots.usesCheckpoint(self, pairs.get(1)),
                 mails);

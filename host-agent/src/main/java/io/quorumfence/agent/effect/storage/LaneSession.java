@@ -281,10 +281,14 @@ final class LaneSession {
         return Collections.unmodifiableMap(beats);
     }
 
-    /** Recovery has a host's marks before the core sees that beat, and so before any proof that rests on it. */
+    /** Recovery has another host's marks before the core sees that beat, and so before any proof that rests on it. */
     private Entry<Beat> openBeat(int host, ByteBuffer pairs) {
         HostId member = scope.members().get(host);
-        return blocks.openBeat(host, member, beatOf(host, pairs), found -> marks.read(member, found));
+        return blocks.openBeat(host, member, beatOf(host, pairs), found -> {
+            if (host != scope.selfIndex()) {
+                marks.read(member, found);
+            }
+        });
     }
 
     private ByteBuffer beatOf(int host, ByteBuffer pairs) {

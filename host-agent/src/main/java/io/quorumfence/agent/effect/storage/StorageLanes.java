@@ -62,7 +62,8 @@ public final class StorageLanes implements AutoCloseable {
      *
      * @param own asked for each beat that this host writes
      * @param read given the marks of each valid beat of another host that has any, before the observation of that read
-     *     goes to the sink; it sees the same marks many times, and from a lagging storage older ones
+     *     goes to the sink; it sees the same marks many times, and from a lagging storage older ones. When a lane
+     *     opens, it is also given those of this host's own last beat
      */
     public void exchangeMarks(Supplier<BeatMarks> own, BiConsumer<HostId, BeatMarks> read) {
         marks = new MarkExchange(own, read);

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,14 +54,7 @@ final class OwnerActs {
     /** Holds the catalog's version of a VM, because this host's libvirt has another that may be the right one. */
     void doubt(VmId vm, String name, String why, List<HostAction> out) {
         out.add(new HostAction.Note("VM " + name + " is held: " + why));
-        changeOwnVersion(vm, machine -> machine.held(new Machine.Hold(DIFFERS, why)));
-    }
-
-    void endDoubt(VmId vm) {
-        changeOwnVersion(vm, machine -> machine.isHeldFor(DIFFERS) ? machine.released(false) : machine);
-    }
-
-    private void changeOwnVersion(VmId vm, UnaryOperator<Machine> change) {
+        Machine.Hold hold = new Machine.Hold(DIFFERS, why);
         StoredCopies copies = catalog.copies();
         copies.usable(vm)
                 .ifPresent(copy -> copies.update(
@@ -71,12 +63,12 @@ final class OwnerActs {
                         new StoredCopies.Content(
                                 copy.presence(),
                                 copy.profile(),
-                                change.apply(copy.machine()),
+                                copy.machine().held(hold),
                                 copies.definition(vm, copy).orElse(null))));
         catalog.find(vm).filter(known -> known.entry().state() != State.STOPPED).ifPresent(known -> {
             VmEntry entry = known.entry();
             catalog.ownVersion(vm)
-                    .map(change)
+                    .map(machine -> machine.held(hold))
                     .ifPresent(machine ->
                             catalog.publishEdit(entry.described(entry.profile(), machine), known.definition()));
         });
@@ -182,9 +174,10 @@ final class OwnerActs {
     /**
      * The stored definition of an inactive VM is gone.
      *
-     * @param inThisBoot it was seen in this boot. Otherwise the host may just not keep libvirt's files across a boot
+     * @param isDeleted it was seen in this boot, and was in no doubt. Otherwise the host may just not keep libvirt's
+     *     files across a boot, or an operator may have removed the wrong one of two definitions
      */
-    void undefined(VmId vm, boolean inThisBoot, List<HostAction> out) {
+    void undefined(VmId vm, boolean isDeleted, List<HostAction> out) {
         catalog.find(vm)
                 .filter(known -> known.entry().home().equals(self)
                         && !known.entry().awaitsDestination()
@@ -195,18 +188,21 @@ final class OwnerActs {
                     VmEntry entry = known.entry();
                     Machine machine = entry.machine();
                     out.add(new HostAction.Note("VM " + entry.profile().name() + " is no longer defined on " + self));
-                    if (inThisBoot) {
+                    if (isDeleted) {
                         catalog.publishEdit(entry.ended(State.STOPPED), null);
                     } else if (machine != null) {
                         catalog.publishEdit(
                                 entry.described(
                                         entry.profile(),
-                                        machine.held(new Machine.Hold(
-                                                Machine.Hold.UNDEFINED,
-                                                "its definition disappeared from " + self + " across a reboot"))),
+                                        machine.held(gone(self))),
                                 known.definition());
                     }
                 });
+    }
+
+    static Machine.Hold gone(HostId from) {
+        return new Machine.Hold(
+                Machine.Hold.UNDEFINED, "its definition disappeared from " + from + ", and it may not have been deleted");
     }
 
     void operator(RecoveryCalls.Edit edit) {

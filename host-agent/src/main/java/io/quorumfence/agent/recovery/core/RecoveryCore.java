@@ -63,7 +63,7 @@ public final class RecoveryCore {
         acts = new OwnerActs(self, bootId, catalog);
         stored = new StoredDefinitions(self, bootId, catalog, acts);
         disks = new DiskGuard(self, bootId, catalog, tracker, jobs);
-        stopped = new StoppedVms(self, bootId, catalog, stored);
+        stopped = new StoppedVms(self, catalog, stored);
         inquiries = new Inquiries(self, catalog, stored, jobs);
         starter = new VmStarter(self, catalog, tracker, stored, acts, disks, inquiries, jobs);
         stops = new GuestStops(catalog, tracker, jobs);

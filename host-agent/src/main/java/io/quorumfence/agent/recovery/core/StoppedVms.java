@@ -20,22 +20,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Writes to the catalog the VMs that this host has defined and that run nowhere. */
 final class StoppedVms {
     private final HostId self;
-    private final UUID bootId;
     private final HostCatalog catalog;
     private final Catalog entries;
     private final StoredCopies copies;
     private final StoredDefinitions local;
 
-    StoppedVms(HostId self, UUID bootId, HostCatalog catalog, StoredDefinitions local) {
+    StoppedVms(HostId self, HostCatalog catalog, StoredDefinitions local) {
         this.self = self;
-        this.bootId = bootId;
         this.catalog = catalog;
         this.local = local;
         entries = catalog.entries();
@@ -58,24 +55,16 @@ final class StoppedVms {
 
     /** Only a definition that was there in this boot is known to be undefined. A new installation deletes no VM. */
     private void removed(VmId vm, Copy copy) {
-        Verdict verdict = local.verdict(vm);
-        // A definition that was in doubt is not the one that the copy describes.
-        Optional<UUID> seenIn =
-                local.find(vm).filter(any -> !verdict.is(Finding.UNRELATED)).map(LocalCopy::bootId);
-        if (verdict.is(Finding.BEHIND) && !seenIn.equals(Optional.of(bootId))) {
-            return;
-        }
+        Optional<LocalCopy> seen = local.find(vm);
         Definition definition = copies.definition(vm, copy).orElse(null);
-        if (definition == null || seenIn.equals(Optional.of(bootId))) {
+        if (definition == null || seen.filter(local::isDeletion).isPresent()) {
             copies.end(vm, copy, List.of());
             return;
         }
-        Machine machine = seenIn.isEmpty()
-                ? copy.machine()
-                : copy.machine()
-                        .held(new Machine.Hold(
-                                Machine.Hold.UNDEFINED,
-                                "its definition disappeared from " + self + " across a reboot"));
+        if (local.verdict(vm).is(Finding.BEHIND)) {
+            return;
+        }
+        Machine machine = seen.isEmpty() ? copy.machine() : copy.machine().held(OwnerActs.gone(self));
         copies.update(vm, copy, new Content(Presence.ERASED, copy.profile().untied(), machine, definition));
     }
 

@@ -138,6 +138,11 @@ final class StoredDefinitions {
         return copy.runsIn(bootId);
     }
 
+    /** Whether the loss of this definition shows that its owner has deleted the VM. */
+    boolean isDeletion(LocalCopy copy) {
+        return copy.bootId().equals(bootId) && !judge.of(copy).is(Finding.UNRELATED);
+    }
+
     void scanFailed() {
         changes.scanFailed();
     }
@@ -176,7 +181,7 @@ final class StoredDefinitions {
             if (!scan.stored().containsKey(vm) && !jobs.hasOvertaken(vm, scan) && !isEndOpen) {
                 copies.remove(vm);
                 if (!scan.active().containsKey(vm)) {
-                    removed(copy, out);
+                    acts.undefined(vm, isDeletion(copy), out);
                 }
             }
         }
@@ -216,15 +221,6 @@ final class StoredDefinitions {
             revision++;
         }
         hasPast = true;
-    }
-
-    /** Whoever undefines a definition that is in doubt has chosen the catalog's, and has not deleted the VM. */
-    private void removed(LocalCopy copy, List<HostAction> out) {
-        if (judge.of(copy).is(Finding.UNRELATED)) {
-            acts.endDoubt(copy.vm());
-        } else {
-            acts.undefined(copy.vm(), copy.bootId().equals(bootId), out);
-        }
     }
 
     private void inactive(Scan scan, VmId vm, Stored stored, @Nullable State end, List<HostAction> out) {

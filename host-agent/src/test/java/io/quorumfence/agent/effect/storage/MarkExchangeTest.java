@@ -54,28 +54,35 @@ class MarkExchangeTest {
     }
 
     @Test
-    void everyReadOfABeatReportsItsMarksFirst() throws Exception {
+    void everyReadOfAnotherHostsBeatReportsItsMarksFirst() throws Exception {
         bench.format(S1);
         StorageAgent writer = marking(bench.agent(H1, S1).opened(S1));
         StorageAgent reader = marking(bench.agent(H2, S1).opened(S1));
         writer.goodBeat(S1);
-        assertThat(reads).containsExactly(OF_H1);
-        reads.clear();
+        assertThat(reads).isEmpty();
 
         assertThat(reader.goodBeat(S1).beats()).containsEntry(H1, Slot.of(beat(H1, 1)));
         reader.scan(S1);
         MailEntry mail = new MailEntry(H2, H1, 1, new FenceToken(5), MailStage.HOLD, 2);
         reader.lanes.execute(new StorageCommand.MailRound(S1, 7, H1, mail));
         reader.await(StorageObservation.MailRoundDone.class);
-        Read own = new Read("h2", MARKS, true);
-        assertThat(reads).containsExactly(OF_H1, own, OF_H1, own, OF_H1);
+        assertThat(reads).containsExactly(OF_H1, OF_H1, OF_H1);
 
         reads.clear();
         writer.ownMarks = () -> BeatMarks.NONE;
         writer.marksRead = (host, marks) -> {};
         writer.goodBeat(S1);
         reader.scan(S1);
-        assertThat(reads).containsExactly(own);
+        assertThat(reads).isEmpty();
+    }
+
+    @Test
+    void aLaneThatOpensReportsTheMarksOfItsHostsLastBeat() throws Exception {
+        bench.format(S1);
+        try (StorageAgent before = marking(bench.agent(H1, S1).opened(S1))) {
+            before.goodBeat(S1);
+        }
+        assertThat(bench.agent(H1, S1).opened(S1).ownMarksRead).containsOnly(MARKS);
     }
 
     @Test

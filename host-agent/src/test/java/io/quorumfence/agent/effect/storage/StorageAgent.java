@@ -16,7 +16,9 @@ import io.quorumfence.wire.MacKeys;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -36,13 +38,19 @@ final class StorageAgent implements AutoCloseable {
     volatile boolean isStranger;
     volatile Supplier<BeatMarks> ownMarks = () -> BeatMarks.NONE;
     volatile BiConsumer<HostId, BeatMarks> marksRead = (host, marks) -> {};
+    final List<BeatMarks> ownMarksRead = new CopyOnWriteArrayList<>();
 
     StorageAgent(CellConfig config, MacKeys keys, Path run, String boot) {
         this.boot = boot;
         self = config.host();
         lanes = new StorageLanes(
                 config, keys, StorageBench.NATIVES, run, System::nanoTime, this::post, () -> isStranger = true);
-        lanes.exchangeMarks(() -> ownMarks.get(), (host, marks) -> marksRead.accept(host, marks));
+        lanes.exchangeMarks(() -> ownMarks.get(), (host, marks) -> {
+            if (host.equals(self)) {
+                ownMarksRead.add(marks);
+            }
+            marksRead.accept(host, marks);
+        });
         lanes.start();
     }
 
