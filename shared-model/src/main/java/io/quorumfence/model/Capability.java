@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * What the agents of each release support. Code that sends an agent something new asks this table first.
  *
  * <p>Releases up to 0.4 do not say what they support, so their rows name the release. Later agents announce their rows
- * by name, in each recovery report. A new row is therefore {@link Release#ANNOUNCED}, and its name is stable.
+ * by name, in each recovery report. A new row's name is therefore stable.
  */
 public enum Capability {
     /** Status, absence, permits, members, classes, the reaction switch and operators' confirmations. */
@@ -29,7 +29,9 @@ public enum Capability {
     /** It keeps its distrust of a fence device until an operator clears it. */
     DEVICE_TRUST(Release.ANNOUNCED),
     /** It stops guests, and takes part in a shutdown of the cell. */
-    STOPS(Release.ANNOUNCED);
+    STOPS(Release.ANNOUNCED),
+    /** It keeps the fields of a catalog's rows that it does not know, also in an edit. */
+    UNKNOWN_FIELDS(Release.V0_6);
 
     /** The releases in their order. */
     public enum Release {
@@ -39,7 +41,8 @@ public enum Capability {
         V0_4("0.4"),
         /** Builds after 0.4 that do not announce their capabilities yet. */
         AFTER_0_4("0.5"),
-        ANNOUNCED("0.5");
+        ANNOUNCED("0.5"),
+        V0_6("0.6");
 
         private final String number;
 

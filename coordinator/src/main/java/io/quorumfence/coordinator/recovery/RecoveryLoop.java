@@ -211,7 +211,7 @@ public final class RecoveryLoop implements GateListener {
             return Future.failedFuture(planner.reporting().isEmpty() ? "no agent answers" : ONLY_OLDER);
         }
         List<Future<Receipt>> receipts = agents.stream()
-                .map(host -> call(host, RecoveryCalls.EDIT, edit, Receipt.class))
+                .map(host -> call(host, RecoveryCalls.EDIT, planner.editFor(host, edit), Receipt.class))
                 .toList();
         return Future.any(receipts).andThen(done -> {
             if (done.succeeded()) {

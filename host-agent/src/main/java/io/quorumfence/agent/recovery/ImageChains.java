@@ -121,14 +121,14 @@ final class ImageChains {
         }
         return Stream.concat(
                         chain.leftovers.stream(),
-                        inBackup.stream().map(path -> new Machine.Leftover(path, Machine.Leftover.IN_BACKUP)))
+                        inBackup.stream().map(path -> new Machine.Leftover(path, Machine.Leftover.Kind.IN_BACKUP)))
                 .toList();
     }
 
     /** It names deleted files too, or an overlay that later takes the name of a scratch file would be passed over. */
     private static List<Machine.Leftover> modified(Set<String> paths) throws IOException {
         Map<String, Machine.Leftover> all = new TreeMap<>();
-        paths.forEach(path -> all.put(path, new Machine.Leftover(path, Machine.Leftover.DELETED)));
+        paths.forEach(path -> all.put(path, new Machine.Leftover(path, Machine.Leftover.Kind.DELETED)));
         StartCheck.modified(paths).forEach(image -> all.put(image.path(), image));
         return List.copyOf(all.values());
     }

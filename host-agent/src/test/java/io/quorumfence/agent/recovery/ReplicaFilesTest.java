@@ -2,6 +2,8 @@ package io.quorumfence.agent.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
@@ -93,6 +95,25 @@ class ReplicaFilesTest {
                         Map.of(VM, new Scan.Described(description, Map.of(), List.of())),
                         Map.of()),
                 0));
+    }
+
+    @Test
+    void fieldsOfALaterReleaseSurviveAPeersBundleARetryAndARestart() throws Exception {
+        run();
+        JsonNode sent = Messages.tree(Messages.toMap(replica.call(core -> core.catalog()
+                .bundle(List.of(VM), null))));
+        List<String> levels = List.of("entry", "entry/profile", "entry/machine", "definition", "definition/extras");
+        levels.forEach(level -> ((ObjectNode) sent.at("/vms/0/" + level)).put("future", level));
+        Bundle bundle = Messages.readResponse(sent, Bundle.class);
+
+        replica.run(core -> core.catalog().merge(bundle));
+        replica.run(core -> core.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(VM)), CELL));
+        new ReplicaFiles(directory, replica).save(0);
+
+        Bundle.Vm kept = find(loaded(directory)).orElseThrow();
+        assertThat(kept.entry().edit()).isGreaterThan(bundle.vms().get(0).entry().edit());
+        assertThat(Messages.tree(Messages.toMap(kept)).findValuesAsText("future"))
+                .containsExactlyInAnyOrderElementsOf(levels);
     }
 
     @Test

@@ -15,7 +15,7 @@ final class MigrationMutants {
                         .shownBy("migration-aborted-by-hand"),
                 planner("aborted-evacuation-goes-on", "Drains", "&& !Aborts.barEvacuation(pass, entry)", "")
                         .shownBy("busy-guest-on-degraded-host"),
-                planner("silent-destination-bars-all", "Aborts", " && !blamesDestination(failure)", "")
+                planner("silent-destination-bars-all", "Aborts", " && !failure.blamesDestination()", "")
                         .shownBy("migration-loses-its-link"),
                 planner(
                                 "aborted-return-bars-evacuation",

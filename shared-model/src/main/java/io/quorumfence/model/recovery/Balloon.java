@@ -1,16 +1,11 @@
 package io.quorumfence.model.recovery;
 
+import io.quorumfence.model.recovery.Requirement.BalloonSize;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The memory that a VM's balloon leaves to its guest. A VM states it in an optional {@link Part}, which agents of every
- * release store and pass on. A VM whose balloon cannot be relied on has no such part. Pure.
- */
+/** Reads and sets a VM's {@link BalloonSize}. A VM whose balloon cannot be relied on has none. Pure. */
 public final class Balloon {
-    private static final String NEED = "balloon";
-    private static final String NEED_AFTER_BOOT = "balloon after-boot";
-
     private Balloon() {}
 
     /**
@@ -23,21 +18,16 @@ public final class Balloon {
         Machine machine = entry.machine();
         if (machine != null) {
             for (Part part : machine.parts()) {
-                if (part.need().equals(NEED) || (!boots && part.need().equals(NEED_AFTER_BOOT))) {
-                    return Math.min(ceilingMiB, statedMiB(part));
+                if (part.requirement() instanceof BalloonSize balloon && (!boots || balloon.holdsAtBoot())) {
+                    return Math.min(ceilingMiB, balloon.sizeMiB());
                 }
             }
         }
         return ceilingMiB;
     }
 
-    /**
-     * The size is the part's id, because every new need makes all hosts look for it.
-     *
-     * @param holdsAtBoot false if the guest touches all its memory before its balloon driver loads, as Windows does
-     */
     public static Part part(long sizeMiB, boolean holdsAtBoot) {
-        return new Part(holdsAtBoot ? NEED : NEED_AFTER_BOOT, Part.Use.OPTIONAL, List.of(Long.toString(sizeMiB)));
+        return new BalloonSize(sizeMiB, holdsAtBoot).asPart();
     }
 
     /** The next edit of the entry, with a balloon of this size that also holds at a boot. */
@@ -54,20 +44,8 @@ public final class Balloon {
 
     /** For comparisons in which the balloon's size does not count. */
     public static Machine without(Machine machine) {
-        return machine.madeOf(
-                machine.parts().stream().filter(part -> !isSize(part)).toList());
-    }
-
-    static boolean isSize(Part part) {
-        return part.need().equals(NEED) || part.need().equals(NEED_AFTER_BOOT);
-    }
-
-    private static long statedMiB(Part part) {
-        try {
-            long sizeMiB = part.ids().isEmpty() ? 0 : Long.parseLong(part.ids().get(0));
-            return sizeMiB > 0 ? sizeMiB : Long.MAX_VALUE;
-        } catch (NumberFormatException e) {
-            return Long.MAX_VALUE;
-        }
+        return machine.madeOf(machine.parts().stream()
+                .filter(part -> !(part.requirement() instanceof BalloonSize))
+                .toList());
     }
 }

@@ -60,17 +60,24 @@ public final class Catalog {
             VmId vm,
             long revision,
             VmPolicy policy,
-            @Nullable Long newerRevision) {
+            @Nullable Long newerRevision,
+            UnknownFields unknown) {
         private static final Comparator<Policy> OLDER = Comparator.comparingLong(Policy::revision)
                 .thenComparing(set -> set.policy.olderFields().toString());
         private static final Comparator<Policy> NEWER = Comparator.comparing(
                         Policy::newerRevision, Comparator.nullsFirst(Comparator.<Long>naturalOrder()))
                 .thenComparing(set -> set.policy.newerFields().toString());
+        private static final Comparator<Policy> UNKNOWN =
+                Comparator.comparingLong(Policy::revision).thenComparing(Policy::unknown, RowOrder.BY_CONTENT);
 
         public Policy {
             if (newerRevision == null && !policy.newerFields().equals(VmPolicy.UNSET)) {
                 newerRevision = revision;
             }
+        }
+
+        public Policy(VmId vm, long revision, VmPolicy policy, @Nullable Long newerRevision) {
+            this(vm, revision, policy, newerRevision, UnknownFields.NONE);
         }
 
         public Policy(VmId vm, long revision, VmPolicy policy) {
@@ -79,7 +86,7 @@ public final class Catalog {
 
         /** The edit that replaces this one. An older agent can take it unless a newer field was ever set. */
         public Policy replacedBy(VmPolicy next, long nextRevision) {
-            return new Policy(vm, nextRevision, next, newerRevision == null ? null : nextRevision);
+            return new Policy(vm, nextRevision, next, newerRevision == null ? null : nextRevision, unknown);
         }
 
         private Policy merged(Policy other) {
@@ -89,12 +96,17 @@ public final class Catalog {
                     vm,
                     older.revision,
                     older.policy.olderFields().over(newer.policy.newerFields()),
-                    newer.newerRevision);
+                    newer.newerRevision,
+                    UNKNOWN.compare(this, other) >= 0 ? unknown : other.unknown);
         }
     }
 
     /** An operator's latest drain or resume of a host. */
-    public record Drain(HostId host, long revision, boolean drained, String by, String why) {}
+    public record Drain(HostId host, long revision, boolean drained, String by, String why, UnknownFields unknown) {
+        public Drain(HostId host, long revision, boolean drained, String by, String why) {
+            this(host, revision, drained, by, why, UnknownFields.NONE);
+        }
+    }
 
     /**
      * The newest version of a VM's entry that is known to exist, which this replica may lack.
@@ -532,7 +544,7 @@ public final class Catalog {
 
     /** The policy of the VM's metadata. */
     public static VmPolicy declaredPolicy(VmEntry entry) {
-        return AddedPolicyField.declaredBy(entry);
+        return PoliciesInForce.declaredBy(entry);
     }
 
     /** The VM's own row, which lacks the fields that release 0.4 does not know. */
@@ -595,8 +607,7 @@ public final class Catalog {
         private final BinaryOperator<V> join;
 
         Table(Function<V, K> key, Comparator<V> order) {
-            // Concurrent edits are ordered by their content, so that every replica keeps the same one.
-            this(key, BinaryOperator.maxBy(order.thenComparing(Object::toString)));
+            this(key, BinaryOperator.maxBy(order.thenComparing(RowOrder.BY_CONTENT)));
         }
 
         Table(Function<V, K> key, BinaryOperator<V> join) {

@@ -183,8 +183,6 @@ public final class DiskUsers {
 
     /** Equal contents do not make two files one. */
     private static List<String> places(Part part) {
-        return part.ids().stream()
-                .filter(id -> !id.startsWith(Part.CHECKSUM) && !VolumeFact.isFact(id))
-                .toList();
+        return part.ids().stream().filter(id -> !id.startsWith(Part.CHECKSUM)).toList();
     }
 }

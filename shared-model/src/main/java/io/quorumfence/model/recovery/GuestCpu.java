@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The CPU features of a running guest, which the destination of a live migration must have. They are the id of an
- * optional {@link Part}, so agents of every release store and pass them on, and none refuses a start because of them.
+ * The CPU features of a running guest, which the destination of a live migration must have. They are the id of the
+ * part that states its {@link Requirement.Cpu}. No agent refuses a start because of them.
  *
  * <p>A host that cannot take the running guest reports the part as missing, with a reason. An older agent reports it as
  * missing too, but without a reason.
  */
 public final class GuestCpu {
     /** Begins the part's need, which goes on with the guest's CPU definition. */
-    public static final String NEED = "cpu-features ";
+    public static final String NEED = CatalogCodec.CPU;
 
     /** Begins the reason of a host that lacks features. The doctor looks for it in plans. */
     public static final String LACKS = "lacks the guest's CPU ";
@@ -24,7 +24,14 @@ public final class GuestCpu {
     private GuestCpu() {}
 
     public static boolean isFeatures(Part part) {
-        return part.need().startsWith(NEED);
+        return part.requirement() instanceof Requirement.Cpu;
+    }
+
+    /** The definition that a host is asked about under this need; empty for any other need. */
+    public static Optional<Requirement.Cpu> named(String need) {
+        return CatalogCodec.requirement(need, List.of()) instanceof Requirement.Cpu cpu
+                ? Optional.of(cpu)
+                : Optional.empty();
     }
 
     /** Completes "the host ...". */

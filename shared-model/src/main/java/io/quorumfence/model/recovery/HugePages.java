@@ -3,13 +3,10 @@ package io.quorumfence.model.recovery;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A host's pools of huge pages. The host's total and available memory include them, because an older coordinator
- * knows only those two numbers. A VM states its huge pages in optional {@link Part}s, which agents of every release
- * store and pass on.
+ * knows only those two numbers. A VM states its share as {@link Requirement.HugeMemory}.
  *
  * @param defaultKiB the page size for a VM that names none
  */
@@ -22,10 +19,6 @@ public record HugePages(long defaultKiB, List<Pool> pools) {
 
     /** A definition may name the size of ordinary pages, to exempt a NUMA node from huge ones. */
     public static final long ORDINARY_KIB = 4;
-
-    private static final String AMOUNT = "huge-memory ";
-    private static final Pattern AMOUNT_OF_SIZE = Pattern.compile(AMOUNT + "(\\d{1,15})MiB in (\\d{1,15})kB");
-    private static final Pattern NEED_OF_SIZE = Pattern.compile(NEED + " of (\\d{1,15})kB");
 
     public HugePages {
         pools = List.copyOf(pools);
@@ -41,11 +34,7 @@ public record HugePages(long defaultKiB, List<Pool> pools) {
 
     /** Says that so much of a VM's memory is in pages of this size. */
     public static Part amount(long pageKiB, long memoryMiB) {
-        return Part.of(AMOUNT + memoryMiB + "MiB in " + pageKiB + "kB", Part.Use.OPTIONAL);
-    }
-
-    static boolean isAmount(Part part) {
-        return part.need().startsWith(AMOUNT);
+        return new Requirement.HugeMemory(pageKiB, memoryMiB).asPart();
     }
 
     /** The VM's memory in huge pages, in MiB by page size in KiB. */
@@ -55,9 +44,14 @@ public record HugePages(long defaultKiB, List<Pool> pools) {
             return Map.of();
         }
         Map<Long, Long> needed = new TreeMap<>();
-        matches(machine, AMOUNT_OF_SIZE)
-                .forEach(amount -> needed.put(Long.valueOf(amount.group(2)), Long.valueOf(amount.group(1))));
-        return needed.isEmpty() ? estimate(machine, entry.profile().memoryMiB()) : needed;
+        for (Part part : machine.parts()) {
+            if (part.requirement() instanceof Requirement.HugeMemory huge) {
+                needed.put(huge.pageKiB(), huge.memoryMiB());
+            }
+        }
+        return needed.isEmpty()
+                ? CatalogCodec.estimatedHugeMemory(machine, entry.profile().memoryMiB())
+                : needed;
     }
 
     private static boolean usesAny(Machine machine) {
@@ -67,22 +61,5 @@ public record HugePages(long defaultKiB, List<Pool> pools) {
             }
         }
         return false;
-    }
-
-    /** An older agent names only the sizes. The result is exact unless the VM's NUMA nodes differ in their pages. */
-    private static Map<Long, Long> estimate(Machine machine, long memoryMiB) {
-        List<Long> sizes = matches(machine, NEED_OF_SIZE).stream()
-                .map(need -> Long.valueOf(need.group(1)))
-                .toList();
-        Map<Long, Long> needed = new TreeMap<>();
-        sizes.stream().filter(size -> size > ORDINARY_KIB).forEach(size -> needed.put(size, memoryMiB / sizes.size()));
-        return sizes.isEmpty() ? Map.of(DEFAULT_SIZE, memoryMiB) : needed;
-    }
-
-    private static List<Matcher> matches(Machine machine, Pattern need) {
-        return machine.parts().stream()
-                .map(part -> need.matcher(part.need()))
-                .filter(Matcher::matches)
-                .toList();
     }
 }

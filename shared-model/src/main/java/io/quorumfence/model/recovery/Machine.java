@@ -25,15 +25,31 @@ public record Machine(
         boolean hasSnapshots,
         @Nullable Hold hold,
         boolean overlaysIgnored,
-        List<Leftover> leftovers) {
+        List<Leftover> leftovers,
+        UnknownFields unknown) {
     /** An image that the VM no longer uses, as long as nobody modifies it. */
     public record Leftover(String path, long modifiedNs) {
-        /** In place of a time: a backup job writes the file, so it may be modified at any time. */
-        public static final long IN_BACKUP = -1;
-        /** In place of a time: the file no longer exists. */
-        public static final long DELETED = -2;
-        /** In place of a time: the file is the disk of a VM that a hook has refused, unless it holds data. */
-        public static final long WHILE_EMPTY = -3;
+        public static final long IN_BACKUP = CatalogCodec.IN_BACKUP;
+        public static final long DELETED = CatalogCodec.DELETED;
+        public static final long WHILE_EMPTY = CatalogCodec.WHILE_EMPTY;
+
+        /** Why a leftover has no time. */
+        public enum Kind {
+            /** A backup job writes the file, so it may be modified at any time. */
+            IN_BACKUP,
+            /** The file no longer exists. */
+            DELETED,
+            /** The file is the disk of a VM that a hook has refused, unless it holds data. */
+            WHILE_EMPTY
+        }
+
+        public Leftover(String path, Kind kind) {
+            this(path, CatalogCodec.time(kind));
+        }
+
+        public boolean is(Kind kind) {
+            return modifiedNs == CatalogCodec.time(kind);
+        }
     }
 
     /** A reason not to start a VM from its entry. */
@@ -50,21 +66,37 @@ public record Machine(
         leftovers = List.copyOf(leftovers);
     }
 
+    public Machine(
+            HostId home,
+            String stored,
+            List<Part> parts,
+            boolean hasFirmwareState,
+            boolean hasSnapshots,
+            @Nullable Hold hold,
+            boolean overlaysIgnored,
+            List<Leftover> leftovers) {
+        this(home, stored, parts, hasFirmwareState, hasSnapshots, hold, overlaysIgnored, leftovers, UnknownFields.NONE);
+    }
+
     public Machine on(HostId host) {
-        return new Machine(host, stored, parts, hasFirmwareState, hasSnapshots, null, false, leftovers);
+        return copy(host, parts, null, false);
     }
 
     public Machine madeOf(List<Part> others) {
-        return new Machine(home, stored, others, hasFirmwareState, hasSnapshots, hold, overlaysIgnored, leftovers);
+        return copy(home, others, hold, overlaysIgnored);
     }
 
     public Machine held(Hold reason) {
-        return new Machine(home, stored, parts, hasFirmwareState, hasSnapshots, reason, false, leftovers);
+        return copy(home, parts, reason, false);
     }
 
     /** Without its hold. */
     public Machine released(boolean ignoreOverlays) {
-        return new Machine(home, stored, parts, hasFirmwareState, hasSnapshots, null, ignoreOverlays, leftovers);
+        return copy(home, parts, null, ignoreOverlays);
+    }
+
+    private Machine copy(HostId host, List<Part> all, @Nullable Hold doubt, boolean ignores) {
+        return new Machine(host, stored, all, hasFirmwareState, hasSnapshots, doubt, ignores, leftovers, unknown);
     }
 
     public boolean isHeldFor(String code) {

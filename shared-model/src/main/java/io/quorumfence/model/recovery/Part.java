@@ -1,18 +1,28 @@
 package io.quorumfence.model.recovery;
 
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file, volume, directory or device that a VM uses, or something else that a host must have to run it.
  *
  * @param need its kind and name, such as {@code path /srv/a.qcow2} or {@code network lan}
  * @param ids what identifies it on any host, such as an export, a WWID or a checksum. One common id makes two things
- *     the same. Without an id it is local to the VM's host. The last ones may carry a {@link VolumeFact}
+ *     the same. Without an id it is local to the VM's host
+ * @param facts what the VM's host has published about the disk
+ * @param requirement null unless the part states one. Its need and ids then only name it in the hosts' reports
  */
-public record Part(String need, Use use, List<String> ids) {
+public record Part(
+        String need,
+        Use use,
+        List<String> ids,
+        UnknownFields unknown,
+        Map<VolumeFact, String> facts,
+        @Nullable Requirement requirement) {
     public static final String PATH = "path ";
     public static final String CPU = "cpu ";
     public static final String SECRET = "secret ";
@@ -95,15 +105,39 @@ public record Part(String need, Use use, List<String> ids) {
 
     public Part {
         ids = List.copyOf(ids);
+        facts = facts.isEmpty() ? Map.of() : Collections.unmodifiableMap(new EnumMap<>(facts));
+    }
+
+    /** Reads the fields as {@link CatalogCodec} spells them. */
+    public Part(String need, Use use, List<String> ids, UnknownFields unknown) {
+        this(
+                need,
+                use,
+                CatalogCodec.plainIds(ids),
+                unknown,
+                CatalogCodec.facts(ids),
+                CatalogCodec.requirement(need, ids));
+    }
+
+    public Part(String need, Use use, List<String> ids) {
+        this(need, use, ids, UnknownFields.NONE);
     }
 
     public static Part of(String need, Use use) {
         return new Part(need, use, List.of());
     }
 
+    public Part usedAs(Use other) {
+        return new Part(need, other, ids, unknown, facts, requirement);
+    }
+
+    Part with(Map<VolumeFact, String> others) {
+        return new Part(need, use, ids, unknown, others, requirement);
+    }
+
     /** Names the part in a host's report. Two VMs may mean different things by one name. */
     public String key() {
-        return need + "#" + Integer.toHexString(ids.hashCode());
+        return need + "#" + Integer.toHexString(CatalogCodec.ids(this).hashCode());
     }
 
     /** The need of the part with this {@link #key}. */
@@ -113,11 +147,7 @@ public record Part(String need, Use use, List<String> ids) {
 
     /** Whether it states a port, an amount of memory, CPU features or a policy, which no host looks up by name. */
     public boolean isRequirement() {
-        return Port.isPort(this)
-                || HugePages.isAmount(this)
-                || GuestCpu.isFeatures(this)
-                || Balloon.isSize(this)
-                || AddedPolicyField.isValue(this);
+        return requirement != null;
     }
 
     /** Whether nothing can show that another host has the same one. */

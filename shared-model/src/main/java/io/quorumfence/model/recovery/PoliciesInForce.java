@@ -1,11 +1,11 @@
 package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.CatalogCodec.PolicyRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -18,7 +18,7 @@ final class PoliciesInForce {
     private final Function<VmId, Optional<Catalog.Policy>> rows;
     /** The planner asks for every VM's policy many times in a step. */
     private final Map<VmId, Joined> joined = new HashMap<>();
-    /** In the order of {@link AddedPolicyField#ALL}. Each id costs a digest. */
+    /** In the order of {@link PolicyRow#ALL}. Each id costs a digest. */
     private final Map<VmId, List<VmId>> rowIds = new HashMap<>();
 
     PoliciesInForce(Function<VmId, Optional<Catalog.Policy>> rows) {
@@ -33,11 +33,23 @@ final class PoliciesInForce {
             VmPolicy set = rowsChangedAt == 0
                     ? VmPolicy.UNSET
                     : ofOperators(entry.vm(), rowIds.computeIfAbsent(entry.vm(), PoliciesInForce::rowIds));
-            VmPolicy declared = AddedPolicyField.declaredBy(entry);
+            VmPolicy declared = declaredBy(entry);
             known = new Joined(entry, rowsChangedAt, set.equals(VmPolicy.UNSET) ? declared : set.over(declared));
             joined.put(entry.vm(), known);
         }
         return known.policy;
+    }
+
+    /** The whole policy of the VM's metadata. */
+    static VmPolicy declaredBy(VmEntry entry) {
+        VmPolicy policy = entry.profile().policy();
+        Machine machine = entry.machine();
+        for (Part part : machine == null ? List.<Part>of() : machine.parts()) {
+            if (part.requirement() instanceof Requirement.Declared field) {
+                policy = field.policy().over(policy);
+            }
+        }
+        return policy;
     }
 
     VmPolicy ofOperators(VmId vm) {
@@ -49,10 +61,7 @@ final class PoliciesInForce {
         for (int i = 0; i < ids.size(); i++) {
             Optional<Catalog.Policy> row = rows.apply(ids.get(i));
             if (row.isPresent()) {
-                policy = AddedPolicyField.ALL
-                        .get(i)
-                        .read(row.get().policy().after())
-                        .over(policy);
+                policy = PolicyRow.ALL.get(i).read(row.get()).over(policy);
             }
         }
         return policy;
@@ -63,11 +72,9 @@ final class PoliciesInForce {
         Catalog.Policy main = stored(vm);
         List<Catalog.Policy> edit = new ArrayList<>();
         edit.add(main.replacedBy(next.withoutAddedFields(), Math.max(revision, main.revision() + 1)));
-        for (AddedPolicyField field : AddedPolicyField.ALL) {
-            Catalog.Policy before = stored(field.rowId(vm));
-            if (!Objects.equals(before.policy().after(), field.words(next))) {
-                edit.add(field.row(vm, Math.max(revision, before.revision() + 1), next));
-            }
+        for (PolicyRow field : PolicyRow.ALL) {
+            Catalog.Policy before = stored(field.id(vm));
+            field.edit(before, next, Math.max(revision, before.revision() + 1)).ifPresent(edit::add);
         }
         return List.copyOf(edit);
     }
@@ -77,6 +84,6 @@ final class PoliciesInForce {
     }
 
     private static List<VmId> rowIds(VmId vm) {
-        return AddedPolicyField.ALL.stream().map(field -> field.rowId(vm)).toList();
+        return PolicyRow.ALL.stream().map(field -> field.id(vm)).toList();
     }
 }

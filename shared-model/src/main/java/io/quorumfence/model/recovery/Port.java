@@ -1,24 +1,19 @@
 package io.quorumfence.model.recovery;
 
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A TCP port on which a VM or another program listens. A VM's ports are optional {@link Part}s, so an agent that does
- * not know them still starts the VM.
+ * A TCP port on which a VM or another program listens.
  *
  * @param address as {@link java.net.InetAddress#getHostAddress} prints it
  * @param number 0 for an automatic port of a VM that does not run
  */
-public record Port(Kind kind, String address, int number) {
+public record Port(Kind kind, String address, int number) implements Requirement {
     /** Also stands for an address that only the start will determine. */
     public static final String ANY = "0:0:0:0:0:0:0:0";
 
     private static final String ANY_IPV4 = "0.0.0.0";
-    private static final String PREFIX = "port ";
-    private static final Pattern NEED = Pattern.compile(PREFIX + "(CONSOLE|AUTOMATIC|OTHER) (\\S+) (\\d{1,5})");
 
     /** How libvirt treats the port. */
     public enum Kind {
@@ -33,10 +28,9 @@ public record Port(Kind kind, String address, int number) {
     public static List<Port> of(VmEntry entry) {
         return Stream.ofNullable(entry.machine())
                 .flatMap(machine -> machine.parts().stream())
-                .filter(Port::isPort)
-                .map(part -> NEED.matcher(part.need()))
-                .filter(Matcher::matches)
-                .map(need -> new Port(Kind.valueOf(need.group(1)), need.group(2), Integer.parseInt(need.group(3))))
+                .map(Part::requirement)
+                .filter(Port.class::isInstance)
+                .map(Port.class::cast)
                 .toList();
     }
 
@@ -46,15 +40,16 @@ public record Port(Kind kind, String address, int number) {
     }
 
     public static boolean isFixed(String need) {
-        return need.startsWith(PREFIX) && !need.startsWith(PREFIX + Kind.AUTOMATIC);
+        return CatalogCodec.requirement(need, List.of()) instanceof Port port && port.kind != Kind.AUTOMATIC;
     }
 
     public static boolean isPort(Part part) {
-        return part.need().startsWith(PREFIX);
+        return part.requirement() instanceof Port;
     }
 
+    @Override
     public Part asPart() {
-        return Part.of(PREFIX + kind + " " + address + " " + number, Part.Use.OPTIONAL);
+        return CatalogCodec.part(this);
     }
 
     /** libvirt gives a number to one console only, whatever their addresses. */

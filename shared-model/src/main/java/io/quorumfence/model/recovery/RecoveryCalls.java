@@ -344,6 +344,25 @@ public final class RecoveryCalls {
         public Edit(List<Catalog.Policy> policies, List<Catalog.Drain> drains, List<VmId> retries) {
             this(policies, drains, retries, null, null);
         }
+
+        /** For an agent without {@link Capability#UNKNOWN_FIELDS}. */
+        public Edit withoutUnknownFields() {
+            return new Edit(
+                    policies.stream()
+                            .map(it -> new Catalog.Policy(it.vm(), it.revision(), it.policy(), it.newerRevision()))
+                            .toList(),
+                    drains.stream()
+                            .map(it -> new Catalog.Drain(it.host(), it.revision(), it.drained(), it.by(), it.why()))
+                            .toList(),
+                    retries,
+                    force,
+                    forget,
+                    origins == null
+                            ? null
+                            : origins.stream()
+                                    .map(it -> new VmOrigin(it.vm(), it.revision(), it.from(), it.to(), it.homes()))
+                                    .toList());
+        }
     }
 
     /** One run of a VM. */

@@ -68,9 +68,27 @@ public record StoredVm(VmId vm, List<Copy> copies) {
             VmProfile profile,
             Machine machine,
             String firmware,
-            List<Superseded> supersedes) {
+            List<Superseded> supersedes,
+            UnknownFields unknown) {
         public Copy {
             supersedes = List.copyOf(supersedes);
+        }
+
+        public Copy(
+                long run,
+                long version,
+                long revision,
+                Presence presence,
+                VmProfile profile,
+                Machine machine,
+                String firmware,
+                List<Superseded> supersedes) {
+            this(run, version, revision, presence, profile, machine, firmware, supersedes, UnknownFields.NONE);
+        }
+
+        /** With the unknown fields of an earlier revision of the same version. */
+        public Copy keeping(Copy earlier) {
+            return new Copy(run, version, revision, presence, profile, machine, firmware, supersedes, earlier.unknown);
         }
 
         public HostId host() {
@@ -133,7 +151,7 @@ public record StoredVm(VmId vm, List<Copy> copies) {
 
     StoredVm merged(StoredVm other) {
         BinaryOperator<Copy> newer =
-                BinaryOperator.maxBy(Comparator.comparingLong(Copy::revision).thenComparing(Copy::toString));
+                BinaryOperator.maxBy(Comparator.comparingLong(Copy::revision).thenComparing(RowOrder.BY_CONTENT));
         Map<HostId, Copy> byHost = new TreeMap<>();
         Stream.concat(copies.stream(), other.copies.stream()).forEach(copy -> byHost.merge(copy.host(), copy, newer));
         return new StoredVm(vm, List.copyOf(byHost.values()));

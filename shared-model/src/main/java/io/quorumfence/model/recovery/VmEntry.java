@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param crashes crashes since the VM last ran for a long time
  * @param failures failed starts and migrations since the run began, the latest last
  * @param machine null in an entry that an older agent wrote or passed on
+ * @param unknown they last until the VM starts or migrates
  */
 public record VmEntry(
         VmId vm,
@@ -28,7 +29,8 @@ public record VmEntry(
         VmProfile profile,
         int crashes,
         List<VmFailure> failures,
-        @Nullable Machine machine) {
+        @Nullable Machine machine,
+        UnknownFields unknown) {
     /**
      * No clock takes part. A host that returns with an old catalog can only edit an old run, so it cannot revive a VM
      * that has since been restarted and shut down.
@@ -60,6 +62,19 @@ public record VmEntry(
             int crashes,
             List<VmFailure> failures) {
         this(vm, run, edit, at, state, profile, crashes, failures, null);
+    }
+
+    public VmEntry(
+            VmId vm,
+            long run,
+            long edit,
+            Location at,
+            State state,
+            VmProfile profile,
+            int crashes,
+            List<VmFailure> failures,
+            @Nullable Machine machine) {
+        this(vm, run, edit, at, state, profile, crashes, failures, machine, UnknownFields.NONE);
     }
 
     /** Identifies a run: libvirt gives a domain a new id at each start. */
@@ -105,19 +120,19 @@ public record VmEntry(
     }
 
     public VmEntry redefined(VmProfile described) {
-        return new VmEntry(vm, run, edit + 1, at, state, described, crashes, failures, machine);
+        return new VmEntry(vm, run, edit + 1, at, state, described, crashes, failures, machine, unknown);
     }
 
     public VmEntry described(VmProfile described, @Nullable Machine madeOf) {
-        return new VmEntry(vm, run, edit + 1, at, state, described, crashes, failures, madeOf);
+        return new VmEntry(vm, run, edit + 1, at, state, described, crashes, failures, madeOf, unknown);
     }
 
     public VmEntry numbered(long newRun, long newEdit) {
-        return new VmEntry(vm, newRun, newEdit, at, state, profile, crashes, failures, machine);
+        return new VmEntry(vm, newRun, newEdit, at, state, profile, crashes, failures, machine, unknown);
     }
 
     public VmEntry withFailures(List<VmFailure> others) {
-        return new VmEntry(vm, run, edit, at, state, profile, crashes, others, machine);
+        return new VmEntry(vm, run, edit, at, state, profile, crashes, others, machine, unknown);
     }
 
     /** When it last changed. */
@@ -140,12 +155,12 @@ public record VmEntry(
 
     public VmEntry ended(State how) {
         int count = how == State.STOPPED ? 0 : crashes + (how == State.CRASHED ? 1 : 0);
-        return new VmEntry(vm, run, edit + 1, at, how, profile, count, List.of(), machine);
+        return new VmEntry(vm, run, edit + 1, at, how, profile, count, List.of(), machine, unknown);
     }
 
     /** A reset of its guest counts as a crash, and the run goes on. */
     public VmEntry reset() {
-        return new VmEntry(vm, run, edit + 1, at, state, profile, crashes + 1, failures, machine);
+        return new VmEntry(vm, run, edit + 1, at, state, profile, crashes + 1, failures, machine, unknown);
     }
 
     public VmEntry failed(HostId destination, VmFailure.Kind kind, String reason) {
@@ -166,13 +181,13 @@ public record VmEntry(
                 kind,
                 failuresOn(destination, kind) + tries,
                 line.substring(0, Math.min(line.length(), REASON_MAX))));
-        return new VmEntry(vm, run, edit + 1, at, state, profile, crashes, next, machine);
+        return new VmEntry(vm, run, edit + 1, at, state, profile, crashes, next, machine, unknown);
     }
 
     /** Without crashes and failures, so that a held VM is tried again. */
     public VmEntry cleared() {
-        return new VmEntry(
-                vm, run, edit + 1, at, state == State.VANISHED ? State.LOST : state, profile, 0, List.of(), machine);
+        State next = state == State.VANISHED ? State.LOST : state;
+        return new VmEntry(vm, run, edit + 1, at, next, profile, 0, List.of(), machine, unknown);
     }
 
     public int failuresOn(HostId destination, VmFailure.Kind kind) {

@@ -2,10 +2,38 @@ package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.HostId;
 import java.util.Optional;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** How often starts or migrations of a VM failed in one way on one destination, and the latest reason. */
-public record VmFailure(HostId host, Kind kind, int count, String reason) {
+/**
+ * How often starts or migrations of a VM failed in one way on one destination, and the latest reason.
+ *
+ * @param abortedBy null unless the latest of these migrations was aborted
+ * @param blamesDestination the agent aborted it because the destination took no memory
+ */
+public record VmFailure(
+        HostId host,
+        Kind kind,
+        int count,
+        String reason,
+        UnknownFields unknown,
+        @Nullable Abort abortedBy,
+        boolean blamesDestination) {
+    /** Reads the fields as {@link CatalogCodec} spells them. */
+    public VmFailure(HostId host, Kind kind, int count, String reason, UnknownFields unknown) {
+        this(
+                host,
+                kind,
+                count,
+                reason,
+                unknown,
+                CatalogCodec.abort(kind, reason),
+                CatalogCodec.blamesDestination(host, kind, reason));
+    }
+
+    public VmFailure(HostId host, Kind kind, int count, String reason) {
+        this(host, kind, count, reason, UnknownFields.NONE);
+    }
+
     /** What failed. */
     public enum Kind {
         /** libvirt could not start it. */
@@ -20,44 +48,34 @@ public record VmFailure(HostId host, Kind kind, int count, String reason) {
     /**
      * Who aborted a migration. Only the reasons {@link #unreached} and {@link #unready} blame the destination.
      *
-     * <p>Release 0.4 cannot read a new {@link Kind}, and drops a new field when it relays an entry. So an abort is a
-     * failure of kind {@link Kind#MIGRATION} whose reason begins with fixed words, which must never change. It counts
-     * as {@link #TRIES} failures, after which a 0.4 coordinator does not try that destination again.
+     * <p>It counts as {@link #TRIES} failures, after which a 0.4 coordinator does not try that destination again.
      */
     public enum Abort {
         /** The source's agent: the migration made no progress, or throttled the guest for too long. */
-        AGENT("aborted by the agent: "),
+        AGENT,
         /** Somebody else, as with {@code virsh domjobabort}. */
-        OPERATOR("aborted by an operator: ");
+        OPERATOR;
 
         static final int TRIES = 2;
 
-        private final String prefix;
-
-        Abort(String prefix) {
-            this.prefix = prefix;
-        }
-
         /** Begins the agent's reason if the destination has stopped taking memory. */
         public static String unreached(HostId destination) {
-            return "no memory reached " + destination;
+            return CatalogCodec.unreached(destination);
         }
 
         /** Begins the agent's reason if the destination never began to take memory. */
         public static String unready(HostId destination) {
-            return destination + " was not ready";
+            return CatalogCodec.unready(destination);
         }
 
         /** The reason of the failure that records this abort. */
         public String reason(String why) {
-            return prefix + why;
+            return CatalogCodec.reason(this, why);
         }
     }
 
     /** Who aborted the latest of these migrations; empty if it failed in another way. */
     public Optional<Abort> abort() {
-        return Stream.of(Abort.values())
-                .filter(by -> kind == Kind.MIGRATION && reason.startsWith(by.prefix))
-                .findFirst();
+        return Optional.ofNullable(abortedBy);
     }
 }

@@ -14,7 +14,8 @@ import java.util.List;
  * @param to the destination of that move
  * @param homes the earliest first
  */
-public record VmOrigin(VmId vm, long revision, VmEntry.Location from, HostId to, List<Home> homes) {
+public record VmOrigin(
+        VmId vm, long revision, VmEntry.Location from, HostId to, List<Home> homes, UnknownFields unknown) {
     static final Comparator<VmOrigin> ORDER =
             Comparator.comparingLong(VmOrigin::revision).thenComparing(origin -> origin.homes.isEmpty());
 
@@ -38,6 +39,10 @@ public record VmOrigin(VmId vm, long revision, VmEntry.Location from, HostId to,
 
     public VmOrigin {
         homes = List.copyOf(homes);
+    }
+
+    public VmOrigin(VmId vm, long revision, VmEntry.Location from, HostId to, List<Home> homes) {
+        this(vm, revision, from, to, homes, UnknownFields.NONE);
     }
 
     /** Of a VM that recovery has never moved. */
@@ -108,11 +113,12 @@ public record VmOrigin(VmId vm, long revision, VmEntry.Location from, HostId to,
                 to,
                 homes.stream()
                         .map(home -> home.host().equals(host) ? new Home(host, cause) : home)
-                        .toList());
+                        .toList(),
+                unknown);
     }
 
     /** Keeps the revision, so that it cannot undo a later move which this host has not heard of yet. */
     public VmOrigin ended() {
-        return new VmOrigin(vm, revision, from, to, List.of());
+        return new VmOrigin(vm, revision, from, to, List.of(), unknown);
     }
 }

@@ -234,9 +234,7 @@ public record VmPolicy(
 
     /** The other fields of a VM's metadata, in a form that release 0.4 passes on with the VM's entry. */
     public List<Part> addedFieldsAsParts() {
-        return AddedPolicyField.ALL.stream()
-                .flatMap(field -> field.part(this).stream())
-                .toList();
+        return CatalogCodec.parts(this);
     }
 
     /** The fields that the first release of recovery knows. */
@@ -333,7 +331,7 @@ public record VmPolicy(
         return names == null ? null : List.copyOf(names);
     }
 
-    /** The limit is that of {@code after}, in which an {@link AddedPolicyField} is stored. */
+    /** The limit is that of {@code after}, in which {@link CatalogCodec} stores these fields. */
     private static <T> @Nullable List<T> distinct(String field, @Nullable List<T> names) {
         if (names != null && names.size() > AFTER_MAX) {
             throw new IllegalArgumentException(field + " takes at most 64 names");

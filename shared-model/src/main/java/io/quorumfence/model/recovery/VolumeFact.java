@@ -1,7 +1,7 @@
 package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.HostId;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,10 +11,6 @@ import java.util.stream.Stream;
 /**
  * What a host knows about a disk besides its identity. The VM's host publishes the first three, and a destination
  * compares its own disk with them.
- *
- * <p>A published fact is one more id of the part: {@code ID //NAME=VALUE}. No other disk has that id,
- * as no path has two slashes in a row.
- * Agents of every release store and pass on ids unchanged, whereas they would drop a new field.
  */
 public enum VolumeFact {
     /** In bytes. */
@@ -38,28 +34,24 @@ public enum VolumeFact {
     /** Goes before a host's name, for the other one of two replicas. */
     public static final String PEER_OF = "the peer of ";
 
-    private static final List<VolumeFact> PUBLISHED = List.of(SIZE, CURRENT_REPLICAS, NO_MIGRATION);
+    static final List<VolumeFact> PUBLISHED = List.of(SIZE, CURRENT_REPLICAS, NO_MIGRATION);
 
     /** What the VM's host has published. */
     public Optional<String> of(Part part) {
-        return part.ids().stream()
-                .filter(id -> id.startsWith(part.ids().get(0) + mark()))
-                .map(id -> id.substring(part.ids().get(0).length() + mark().length()))
-                .findFirst();
+        return Optional.ofNullable(part.facts().get(this));
     }
 
     /** The part without this fact. */
     public Part removedFrom(Part part) {
-        return new Part(
-                part.need(),
-                part.use(),
-                part.ids().stream().filter(id -> !isIn(id)).toList());
+        Map<VolumeFact, String> others = new HashMap<>(part.facts());
+        others.remove(this);
+        return part.with(others);
     }
 
     /** The part with the facts that were found. Where none was found, that of the same disk among the earlier stays. */
     public static Part published(Part part, Map<VolumeFact, String> found, List<Part> earlier) {
-        List<String> ids = new ArrayList<>(part.ids());
-        ids.removeIf(VolumeFact::isFact);
+        List<String> ids = part.ids();
+        Map<VolumeFact, String> facts = new HashMap<>();
         for (VolumeFact fact : ids.isEmpty() ? List.<VolumeFact>of() : PUBLISHED) {
             Optional.ofNullable(found.get(fact))
                     .or(() -> earlier.stream()
@@ -67,9 +59,9 @@ public enum VolumeFact {
                             .flatMap(old -> fact.of(old).stream())
                             .findFirst())
                     .filter(value -> !value.isEmpty())
-                    .ifPresent(value -> ids.add(ids.get(0) + fact.mark() + value));
+                    .ifPresent(value -> facts.put(fact, value));
         }
-        return new Part(part.need(), part.use(), ids);
+        return part.with(facts);
     }
 
     /** The sight, with a flaw if this host has only a part of the disk, an old state of it, or cannot open it. */
@@ -118,17 +110,5 @@ public enum VolumeFact {
                 .filter(whole -> size != null && Long.parseLong(size) < Long.parseLong(whole))
                 .map(whole -> "it has only " + size + " of its " + whole + " bytes there; "
                         + here.getOrDefault(REFRESH, "make that host read its new size"));
-    }
-
-    static boolean isFact(String id) {
-        return id.contains(" //") && PUBLISHED.stream().anyMatch(fact -> fact.isIn(id));
-    }
-
-    private boolean isIn(String id) {
-        return id.contains(mark());
-    }
-
-    private String mark() {
-        return " //" + name() + "=";
     }
 }

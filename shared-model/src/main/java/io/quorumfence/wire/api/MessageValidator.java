@@ -9,7 +9,6 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 enum MessageValidator {
     /** Refuses unknown fields and quotes the caller's value. */
     REQUEST,
+    /** The same within a catalog's row, which may have unknown fields. */
+    REQUESTED_ROW,
     RESPONSE;
 
     private static final int QUOTED_MAX = 40;
@@ -39,7 +40,7 @@ enum MessageValidator {
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            return Arrays.stream(type.getRecordComponents())
+            return CatalogJson.fields(type).stream()
                     .map(MessageValidator::describe)
                     .toList();
         }
@@ -58,6 +59,10 @@ enum MessageValidator {
             return; // An embedded message, which its reader validates.
         }
         Class<?> type = declared.isInterface() ? subtype(json, declared, path) : declared;
+        if (this == REQUEST && CatalogJson.keepsUnknownFields(type)) {
+            REQUESTED_ROW.object(json, type, path);
+            return;
+        }
         if (this == REQUEST) {
             refuseUnknownFields(json, type, path);
         }
@@ -92,7 +97,7 @@ enum MessageValidator {
                 }
                 throw fault(
                         path,
-                        this == REQUEST || all.isObject() ? rule.expected() : "a list of " + rule.plural(),
+                        this != RESPONSE || all.isObject() ? rule.expected() : "a list of " + rule.plural(),
                         element);
             }
             if (element.isObject()) {

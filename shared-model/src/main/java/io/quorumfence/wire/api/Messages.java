@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.io.IOException;
@@ -28,6 +27,7 @@ public final class Messages {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             // A method such as isOpen() would otherwise add a field, and agents refuse a request with an unknown one.
             .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+            .annotationIntrospector(new CatalogJson())
             .addMixIn(HostId.class, AsItsValue.class)
             .addMixIn(StorageId.class, AsItsValue.class)
             .addMixIn(VmId.class, AsItsValue.class)
@@ -35,7 +35,6 @@ public final class Messages {
             .addMixIn(RecoveryCalls.Migrate.class, WithoutNulls.class)
             .addMixIn(RecoveryCalls.Edit.class, WithoutNulls.class)
             .addMixIn(VmPolicy.class, WithoutNulls.class)
-            .addMixIn(Catalog.Policy.class, WithoutNulls.class)
             .build();
     private static final TypeReference<Map<String, @Nullable Object>> MAP = new TypeReference<>() {};
 
@@ -95,13 +94,16 @@ public final class Messages {
         return MAPPER.valueToTree(json);
     }
 
-    /** Reads a request. An unknown field is refused, so that a misspelt one is not overlooked. */
+    /** Reads a request. Outside a catalog's rows an unknown field is refused, so that a misspelt one is noticed. */
     public static <T extends Record> T readRequest(JsonNode json, Class<T> type) throws InvalidMessage {
         MessageValidator.REQUEST.validate(json, type);
         return bind(json, type);
     }
 
-    /** Reads a response. An unknown field is ignored, because agents are upgraded before their coordinators. */
+    /**
+     * Reads a response. An unknown field is ignored, because agents are upgraded before their coordinators. A catalog's
+     * rows keep it.
+     */
     public static <T extends Record> T readResponse(JsonNode json, Class<T> type) throws InvalidMessage {
         MessageValidator.RESPONSE.validate(json, type);
         return bind(json, type);

@@ -56,7 +56,9 @@ class PoliciesInForceTest {
     @Test
     void aValueOfALaterReleaseIsIgnored() {
         merge(List.of(new Catalog.Policy(
-                AddedPolicyField.MAINTENANCE.rowId(VM), 1, VmPolicy.ofGuest(List.of("hibernate"), null, null, null))));
+                CatalogCodec.PolicyRow.MAINTENANCE.id(VM),
+                1,
+                VmPolicy.ofGuest(List.of("hibernate"), null, null, null))));
         assertThat(catalog.policy(declaring(DECLARED))).isEqualTo(DECLARED);
     }
 }

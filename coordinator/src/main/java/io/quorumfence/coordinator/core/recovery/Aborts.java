@@ -29,14 +29,8 @@ final class Aborts {
         return "its migration to " + abort.host() + " was " + abort.reason();
     }
 
-    private static Stream<VmFailure> all(VmEntry entry) {
-        return entry.failures().stream().filter(failure -> failure.abort().isPresent() && !blamesDestination(failure));
-    }
-
     /** The agent also aborts when the destination stops answering. That rules out only this destination. */
-    private static boolean blamesDestination(VmFailure failure) {
-        return Stream.of(Abort.unreached(failure.host()), Abort.unready(failure.host()))
-                .map(Abort.AGENT::reason)
-                .anyMatch(failure.reason()::startsWith);
+    private static Stream<VmFailure> all(VmEntry entry) {
+        return entry.failures().stream().filter(failure -> failure.abortedBy() != null && !failure.blamesDestination());
     }
 }

@@ -333,7 +333,8 @@ final class Drains {
         boolean isUnsafe = pass.settings.migrationUnsafe()
                 && Optional.ofNullable(entry.machine())
                         .map(Machine::sharesDisks)
-                        .orElse(entry.profile().pinned().isEmpty());
+                        .orElse(entry.profile().pinned().isEmpty()
+                                && !entry.profile().resumes());
         Migrate order = new Migrate(
                 entry.vm(),
                 destination,

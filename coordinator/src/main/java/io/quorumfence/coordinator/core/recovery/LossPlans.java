@@ -103,7 +103,7 @@ final class LossPlans {
 
     /** The outlook of a VM that runs. */
     VmOutlook running(Pass pass, VmEntry entry) {
-        List<String> risks = new ArrayList<>(entry.profile().warnings());
+        List<String> risks = warnings(entry);
         risks.addAll(pass.catalog.dependencies().problems(entry.vm()));
         entry.tie(pass.catalog.policy(entry))
                 .map(why -> "it restarts only on its own host: " + why)
@@ -188,8 +188,16 @@ final class LossPlans {
         return plan == null ? Long.MIN_VALUE : plan.atNs;
     }
 
+    private static List<String> warnings(VmEntry entry) {
+        List<String> warnings = new ArrayList<>(entry.profile().warnings());
+        if (entry.profile().cameBackPaused()) {
+            warnings.add(VmProfile.CAME_BACK_PAUSED);
+        }
+        return warnings;
+    }
+
     private static List<String> remarks(VmEntry entry) {
-        List<String> remarks = new ArrayList<>(entry.profile().warnings());
+        List<String> remarks = warnings(entry);
         if (entry.machine() == null) {
             remarks.add(OLDER);
         }

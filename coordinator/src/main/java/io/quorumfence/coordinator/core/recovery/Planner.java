@@ -98,7 +98,8 @@ public final class Planner {
                         noted.profile(),
                         noted.crashes(),
                         noted.failures(),
-                        noted.machine())));
+                        noted.machine(),
+                        noted.unknown())));
     }
 
     /** The destination has taken the start order for this permit. */
@@ -290,6 +291,11 @@ public final class Planner {
                         .anyMatch(vm -> catalog.vm(vm).flatMap(catalog::hold).isPresent());
         List<HostId> current = reportingCurrent();
         return needsCurrent || (!edit.retries().isEmpty() && !current.isEmpty()) ? current : reporting();
+    }
+
+    /** The edit in the form that this one of its {@link #takers} accepts. */
+    public RecoveryCalls.Edit editFor(HostId host, RecoveryCalls.Edit edit) {
+        return supporting(Capability.UNKNOWN_FIELDS).contains(host) ? edit : edit.withoutUnknownFields();
     }
 
     /**

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.coordinator.core.recovery.CellFacts.Health;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
@@ -19,6 +20,7 @@ import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Flaw;
 import io.quorumfence.model.recovery.Part.Use;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.UnknownFields;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -230,6 +232,19 @@ class MachinePlacementTest {
                 .map(command -> List.copyOf(Messages.toMap(((RecoveryCommand.StartVm) command).order())
                         .keySet()))
                 .containsExactly(List.of("vm", "run", "permit"), List.of("vm", "run", "permit", "edit"));
+    }
+
+    @Test
+    void onlyAnAgentThatKeepsUnknownFieldsIsSentThem() {
+        Catalog.Drain drain = new Catalog.Drain(H1, 1, true, "ann", "", new UnknownFields(Map.of("until", "5")));
+        RecoveryCalls.Edit edit = new RecoveryCalls.Edit(List.of(), List.of(drain), List.of());
+        RecoveryCalls.Feed feed = new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, rig.catalog.since(0));
+        RecoveryCalls.Capacity capacity = new RecoveryCalls.Capacity("", 0, 0, List.of(), List.of());
+        rig.planner.reported(H1, new RecoveryCalls.Report(feed, capacity, Capability.announced()), 0);
+        rig.planner.reported(H2, new RecoveryCalls.Report(feed, capacity, List.of("RECOVERY", "STOPS")), 0);
+
+        assertThat(Messages.toMap(rig.planner.editFor(H1, edit)).toString()).contains("until=5");
+        assertThat(rig.planner.editFor(H2, edit).drains()).containsExactly(new Catalog.Drain(H1, 1, true, "ann", ""));
     }
 
     @Test

@@ -72,7 +72,8 @@ final class BalloonMoves {
                 SIZE.matcher(definition.live()).replaceAll(""),
                 definition.persistent(),
                 definition.paused(),
-                definition.extras());
+                definition.extras(),
+                definition.unknown());
     }
 
     private static boolean isOnlyChange(Bundle.Vm known, VmEntry now, Definition definition) {

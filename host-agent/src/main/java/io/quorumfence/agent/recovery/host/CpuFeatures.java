@@ -5,6 +5,7 @@ import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Sight;
+import io.quorumfence.model.recovery.Requirement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,32 +49,28 @@ record CpuFeatures(Set<String> guest, Set<String> host, Set<String> known) {
         }
         return Xml.first(running, "cpu").map(cpu -> {
             String model = cpu.getAttribute("mode").equals("custom") ? Xml.text(cpu, "model") : "";
-            return Part.of(
-                    GuestCpu.NEED
-                            + String.join(
-                                    "\t",
-                                    type,
-                                    arch,
-                                    os.getAttribute("machine"),
-                                    Xml.text(running, "devices", "emulator"),
-                                    model,
-                                    joined(LibvirtCpus.listed(cpu, "require", "force")),
-                                    joined(LibvirtCpus.listed(cpu, "disable", "forbid"))),
-                    Part.Use.OPTIONAL);
+            return new Requirement.Cpu(
+                            type,
+                            arch,
+                            os.getAttribute("machine"),
+                            Xml.text(running, "devices", "emulator"),
+                            model,
+                            List.copyOf(LibvirtCpus.listed(cpu, "require", "force")),
+                            List.copyOf(LibvirtCpus.listed(cpu, "disable", "forbid")))
+                    .asPart();
         });
     }
 
     /** Asks libvirt about the need of a {@link #part}. */
     static CpuFeatures of(String need, LibvirtCpus libvirt) throws LibvirtException, IOException {
-        String[] words = need.substring(GuestCpu.NEED.length()).split("\t", -1);
-        if (words.length < 7) {
-            throw new IOException("not a CPU definition: " + need);
-        }
-        Set<String> host = libvirt.ofHost(words[0], words[1], words[2], words[3]);
-        Set<String> guest = new TreeSet<>(words[4].isEmpty() ? host : libvirt.ofModel(words[1], words[4]));
+        Requirement.Cpu cpu = GuestCpu.named(need)
+                .filter(named -> !named.arch().isEmpty())
+                .orElseThrow(() -> new IOException("not a CPU definition: " + need));
+        Set<String> host = libvirt.ofHost(cpu.type(), cpu.arch(), cpu.machine(), cpu.emulator());
+        Set<String> guest = new TreeSet<>(cpu.model().isEmpty() ? host : libvirt.ofModel(cpu.arch(), cpu.model()));
         guest.remove("invtsc"); // A guest that can migrate has it only if its definition asks for it.
-        guest.addAll(split(words[5]));
-        guest.removeAll(split(words[6]));
+        guest.addAll(cpu.required());
+        guest.removeAll(cpu.disabled());
         guest.removeAll(NOT_OF_HOST);
         guest.retainAll(host);
         return new CpuFeatures(guest, host, names());

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.model.recovery.UnknownFields;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +18,12 @@ public record Definition(
         String live,
         String persistent,
         boolean paused,
-        @Nullable Extras extras) {
+        @Nullable Extras extras,
+        UnknownFields unknown) {
+    public Definition(String live, String persistent, boolean paused, @Nullable Extras extras) {
+        this(live, persistent, paused, extras, UnknownFields.NONE);
+    }
+
     public Definition(String live, String persistent, boolean paused) {
         this(live, persistent, paused, null);
     }
@@ -34,8 +40,18 @@ public record Definition(
             List<SealedFile> firmware,
             List<Snapshot> snapshots,
             List<Snapshot> checkpoints,
-            boolean inTransit) {
+            boolean inTransit,
+            UnknownFields unknown) {
         public static final Extras NONE = new Extras(false, List.of(), List.of(), List.of(), false);
+
+        public Extras(
+                boolean autostart,
+                List<SealedFile> firmware,
+                List<Snapshot> snapshots,
+                List<Snapshot> checkpoints,
+                boolean inTransit) {
+            this(autostart, firmware, snapshots, checkpoints, inTransit, UnknownFields.NONE);
+        }
 
         public boolean hasHistory() {
             return !snapshots.isEmpty() || !checkpoints.isEmpty();
@@ -43,11 +59,11 @@ public record Definition(
 
         /** These, to be applied by the next host; unchanged if there is nothing to apply. */
         public Extras sent() {
-            return new Extras(autostart, firmware, snapshots, checkpoints, autostart || hasHistory());
+            return new Extras(autostart, firmware, snapshots, checkpoints, autostart || hasHistory(), unknown);
         }
 
         public Extras withFirmware(List<SealedFile> files) {
-            return new Extras(autostart, files, snapshots, checkpoints, inTransit);
+            return new Extras(autostart, files, snapshots, checkpoints, inTransit, unknown);
         }
 
         @Override
@@ -79,7 +95,7 @@ public record Definition(
     }
 
     public Definition with(Extras others) {
-        return new Definition(live, persistent, paused, others);
+        return new Definition(live, persistent, paused, others, unknown);
     }
 
     @Override

@@ -94,7 +94,8 @@ final class Overlays {
                 if (modifiedNs >= earliestNs
                         && !known.contains(file.toString())
                         && !leftovers.contains(new Machine.Leftover(file.toString(), modifiedNs))
-                        && !leftovers.contains(new Machine.Leftover(file.toString(), Machine.Leftover.IN_BACKUP))) {
+                        && !leftovers.contains(
+                                new Machine.Leftover(file.toString(), Machine.Leftover.Kind.IN_BACKUP))) {
                     candidates.put(file, modifiedNs);
                 }
             });
@@ -114,7 +115,8 @@ final class Overlays {
      */
     private static boolean isUnused(Path image, Path disk, List<Machine.Leftover> leftovers) {
         return (BackupJobs.hasDefaultName(image, disk)
-                        || leftovers.contains(new Machine.Leftover(image.toString(), Machine.Leftover.WHILE_EMPTY)))
+                        || leftovers.contains(
+                                new Machine.Leftover(image.toString(), Machine.Leftover.Kind.WHILE_EMPTY)))
                 && Qcow2.isEmpty(image);
     }
 }

@@ -69,7 +69,7 @@ public record StartImages(String name, List<Part> images) {
                 .collect(Collectors.toSet());
         return DiskXml.parts(domain).stream()
                 .filter(StartCheck::isImage)
-                .map(part -> covered.contains(part.need()) ? new Part(part.need(), Part.Use.BACKING, part.ids()) : part)
+                .map(part -> covered.contains(part.need()) ? part.usedAs(Part.Use.BACKING) : part)
                 .toList();
     }
 
