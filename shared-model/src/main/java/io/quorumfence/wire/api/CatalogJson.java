@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.deser.ResolvableDeserializer;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
@@ -23,6 +24,7 @@ import io.quorumfence.model.recovery.VmPolicy;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,9 +109,10 @@ final class CatalogJson extends JacksonAnnotationIntrospector {
         }
     }
 
-    private static final class Reader extends JsonDeserializer<Object> {
+    private static final class Reader extends JsonDeserializer<Object> implements ResolvableDeserializer {
         private final List<String> names;
         private final List<JavaType> types;
+        private final List<JsonDeserializer<Object>> readers = new ArrayList<>();
         private final Constructor<?> constructor;
 
         Reader(Class<?> type) {
@@ -124,6 +127,13 @@ final class CatalogJson extends JacksonAnnotationIntrospector {
                         .toArray(Class<?>[]::new));
             } catch (NoSuchMethodException e) {
                 throw new LinkageError(type.getName() + " has no constructor for its JSON", e);
+            }
+        }
+
+        @Override
+        public void resolve(DeserializationContext context) throws JsonMappingException {
+            for (JavaType type : types) {
+                readers.add(context.findRootValueDeserializer(type));
             }
         }
 
@@ -148,7 +158,7 @@ final class CatalogJson extends JacksonAnnotationIntrospector {
                         keep(name, policy, unknown);
                     }
                 } else if (!in.hasToken(JsonToken.VALUE_NULL)) {
-                    values[index] = context.readValue(in, types.get(index));
+                    values[index] = readers.get(index).deserialize(in, context);
                 }
             }
             values[names.size()] = unknown.isEmpty() ? UnknownFields.NONE : new UnknownFields(unknown);
