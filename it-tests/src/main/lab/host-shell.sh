@@ -6,7 +6,7 @@ set -euo pipefail
 script=$(cat)
 if [ "$2" = true ]; then
     mkdir -p /run/qf-lab/at-boot
-    printf '%s\n' "$script" >"/run/qf-lab/at-boot/$(date +%s%N)"
+    printf 'PATH=%q\n%s\n' "$PATH:$(dirname "$0")" "$script" >"/run/qf-lab/at-boot/$(date +%s%N)"
 fi
 cd /
 exec env -i HOME=/root LC_ALL=C.UTF-8 LIBVIRT_DEFAULT_URI="$1" PATH="/usr/sbin:/usr/bin:/sbin:/bin:$(dirname "$0")" \

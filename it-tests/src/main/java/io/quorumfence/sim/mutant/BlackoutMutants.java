@@ -23,7 +23,7 @@ final class BlackoutMutants {
                         List.of()),
                 rerun("edit-is-a-rerun", "true", "restart-then-edit"),
                 Mutant.of("rerun-hides-unheard-edit", "recovery")
-                        .shared("Catalog.java", "mayHaveRerunOlder(vm, run))", "Optional.empty())")
+                        .shared("Catalog.java", "mayHaveRerunOlder(vm, lastRun(vm)))", "Optional.empty())")
                         .shownBy("restart-without-edit"));
     }
 

@@ -43,6 +43,7 @@ public final class Planner {
     private final Shutdowns shutdowns = new Shutdowns();
     private final Stops stops = new Stops();
     private final Resets resets = new Resets();
+    private final Map<HostId, String> processes = new HashMap<>();
     private final LostRuns lostRuns = new LostRuns();
     private final LossPlans losses = new LossPlans();
     private final RuleBreaches breaches = new RuleBreaches();
@@ -73,6 +74,10 @@ public final class Planner {
         lostRuns.reported(host, report.feed().changes(), catalog);
         reports.put(host, new Heard(new HostFindings(host, report), nowNs));
         stops.reported(host, report.stops(), nowNs);
+        String process = report.feed().next().process();
+        if (!process.equals(processes.put(host, process))) {
+            confirmations.restarted(host, catalog.latestChanges());
+        }
         confirmations.note(host, report.feed().changes());
         requests.reported(host, report.feed().changes());
         report.feed().changes().drains().stream()

@@ -155,7 +155,8 @@ public final class DiskGuard {
                 .flatMap(start -> Stream.ofNullable(start.machine()))
                 .flatMap(machine -> machine.disks().stream())
                 .filter(need -> need.startsWith(Part.PATH))
-                .map(need -> new Machine.Leftover(need.substring(Part.PATH.length()), Machine.Leftover.WHILE_EMPTY));
+                .map(need -> new Machine.Leftover(
+                        need.substring(Part.PATH.length()), Machine.Leftover.Kind.WHILE_EMPTY));
     }
 
     /** Whether a refusal by {@link #admit} is final. If not, ask again soon: a host may be about to report a stop. */

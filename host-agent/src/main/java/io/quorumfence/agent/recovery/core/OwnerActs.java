@@ -132,16 +132,8 @@ final class OwnerActs {
         VmProfile described = Descriptions.profile(found.description().profile(), machine);
         VmProfile profile =
                 PlannedStop.of(entry).map(plan -> plan.addedTo(described)).orElse(described);
-        VmEntry next = new VmEntry(
-                entry.vm(),
-                entry.run(),
-                entry.edit(),
-                entry.at(),
-                entry.state(),
-                isAct ? profile : tiedAsBefore(profile, entry.profile()),
-                entry.crashes(),
-                List.of(),
-                machine);
+        VmEntry next = entry.described(isAct ? profile : tiedAsBefore(profile, entry.profile()), machine)
+                .withFailures(List.of());
         Definition definition = found.description().definition().with(extras);
         if (isAct || catalog.entries().isBehind(entry.vm()).isPresent()) {
             catalog.publishRun(next, definition);
@@ -166,7 +158,7 @@ final class OwnerActs {
                                 && before.stream()
                                         .noneMatch(old -> old.use() == Part.Use.SHARED_DISK
                                                 && old.need().equals(part.need()))
-                        ? new Part(part.need(), Part.Use.DISK, part.ids())
+                        ? part.usedAs(Part.Use.DISK)
                         : part)
                 .toList());
     }
@@ -255,7 +247,12 @@ final class OwnerActs {
                                             : StoredVm.Presence.DEFINITION),
                     PlannedStop.removedFrom(last.profile()),
                     hold.map(machine::held).orElse(machine),
-                    new Definition(definition.live(), definition.persistent(), false, definition.extras()));
+                    new Definition(
+                            definition.live(),
+                            definition.persistent(),
+                            false,
+                            definition.extras(),
+                            definition.unknown()));
             catalog.copies().replace(vm, catalog.entries().lastRun(vm), content, List.of());
         }
     }

@@ -200,7 +200,7 @@ public final class RecoveryCore {
     public List<String> publishedBackupFiles(VmId vm) {
         return catalog.entries().vm(vm).map(VmEntry::machine).stream()
                 .flatMap(machine -> machine.leftovers().stream())
-                .filter(image -> image.modifiedNs() == Machine.Leftover.IN_BACKUP)
+                .filter(image -> image.is(Machine.Leftover.Kind.IN_BACKUP))
                 .map(Machine.Leftover::path)
                 .toList();
     }

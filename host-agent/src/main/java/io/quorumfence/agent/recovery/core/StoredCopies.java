@@ -133,7 +133,8 @@ final class StoredCopies {
                             new Definition(known.persistent(), known.persistent(), false, known.extras()));
                     merge(new Bundle.Stored(
                             announced.vm(),
-                            copy(copy.run(), copy.version(), copy.revision() - 1, content, copy.supersedes()),
+                            copy(copy.run(), copy.version(), copy.revision() - 1, content, copy.supersedes())
+                                    .keeping(copy),
                             content.definition));
                 });
     }
@@ -175,7 +176,8 @@ final class StoredCopies {
     /** Publishes what has changed about a copy whose definition has not. */
     void update(VmId vm, Copy before, Content content) {
         LongFunction<Copy> at =
-                revision -> copy(before.run(), before.version(), revision, content, before.supersedes());
+                revision -> copy(before.run(), before.version(), revision, content, before.supersedes())
+                        .keeping(before);
         if (!at.apply(before.revision()).equals(before)
                 || !definition(vm, before).equals(Optional.ofNullable(content.definition))) {
             merge(new Bundle.Stored(vm, at.apply(stamp(vm)), content.definition));

@@ -13,6 +13,8 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StoredVm;
+import io.quorumfence.model.recovery.UnknownFields;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.model.recovery.VolumeFact;
@@ -85,6 +87,54 @@ class OwnerActsTest {
         Part accepted = force().parts().get(0);
         assertThat(VolumeFact.CURRENT_REPLICAS.of(accepted)).isEmpty();
         assertThat(VolumeFact.SIZE.of(accepted)).contains("512");
+    }
+
+    @Test
+    void anEditThatSharesADiskKeepsItsReplicasAndTheEntrysUnknownFields() {
+        host.crash();
+        Part disk = VolumeFact.published(
+                new Part("path /dev/drbd0", Part.Use.DISK, List.of("drbd r0/0")),
+                Map.of(VolumeFact.CURRENT_REPLICAS, "h1"),
+                List.of());
+        VmEntry down = host.entry();
+        Machine machine = requireNonNull(down.machine()).madeOf(List.of(disk));
+        UnknownFields later = new UnknownFields(Map.of("future", "1"));
+        VmEntry known =
+                new VmEntry(VM, down.run(), 0, down.at(), down.state(), down.profile(), 0, List.of(), machine, later);
+        host.core.catalog().publishEdit(known, host.definition);
+        List<Part> shared = List.of(new Part(disk.need(), Part.Use.SHARED_DISK, disk.ids()));
+        Hypervisor.Description edited =
+                new Hypervisor.Description(stored("<edited/>"), VmProfile.plain("v1", 128), shared, "edited", "");
+        host.core.scanned(
+                new Scan(
+                        ++host.nowNs,
+                        host.cell(),
+                        Map.of(),
+                        Map.of(VM, new Hypervisor.Stored("v1", "edited", List.of(), false)),
+                        Map.of(VM, new Scan.Described(edited, Map.of(), List.of())),
+                        Map.of()),
+                host.nowNs);
+
+        assertThat(requireNonNull(host.entry().machine()))
+                .returns("edited", Machine::stored)
+                .returns(List.of(disk), Machine::parts);
+        assertThat(host.entry().unknown()).isEqualTo(later);
+    }
+
+    @Test
+    void anUpdateOfAStoppedVmsCopyKeepsItsUnknownFields() {
+        VmProfile profile = host.entry().profile();
+        Machine machine = requireNonNull(host.entry().machine());
+        UnknownFields later = new UnknownFields(Map.of("future", "1"));
+        StoredVm.Copy copy =
+                new StoredVm.Copy(0, 1, 1, StoredVm.Presence.COMPLETE, profile, machine, "", List.of(), later);
+        StoredCopies copies = host.core.catalog().copies();
+        copies.update(VM, copy, new StoredCopies.Content(StoredVm.Presence.ERASED, profile, machine, null));
+
+        assertThat(host.core.catalog().entries().stored(VM).copies())
+                .singleElement()
+                .returns(StoredVm.Presence.ERASED, StoredVm.Copy::presence)
+                .returns(later, StoredVm.Copy::unknown);
     }
 
     private Machine force() {
