@@ -1,10 +1,12 @@
 ------------------------------ MODULE Blocklist ------------------------------
-(* The proof by Ceph's blocklist (rule 28). It comes when the lease of S has ended, while the old qemu may still run.
+(* The proof by Ceph's blocklist (rule 28). The entry comes when the lease of S has ended, and the proof when its
+   ordinary reset is due. The old qemu outlives that if its keeper has fed the watchdog late.
    A disk is "ceph" if qemu writes it through librbd to the guarded cluster. "other" is everything else: a file, a
    kernel client, a second cluster, shared firmware or TPM state. libvirt attaches a disk without asking anybody.
 
    One VM, one OSD and one destination D. Lease.tla and Hold.tla show that no renewal follows the promises, that the
-   claimer's wait outlasts the lease, hold included, and that the watchdog has reset S by its deadline. *)
+   claimer's wait outlasts the lease, hold included, and that the watchdog has reset S by its deadline.
+   TakeoverTimeTest checks the time of the ordinary reset. *)
 EXTENDS Naturals
 
 CONSTANTS Attaches,    \* whether a disk may be attached to the old qemu
@@ -15,7 +17,7 @@ VARIABLES
     old,      \* the disks of the qemu on S; {} for none
     owned,    \* whether the record shows S as the VM's owner
     beat,     \* what the last beat of S says
-    lease,    \* "runs", "ended" or "reset"
+    lease,    \* "runs", "ended", "overdue" (the ordinary reset has not come) or "reset"
     freezes,  \* whether S freezes its VMs at the end of the lease, and may resume them
     listed,   \* whether the claimer's addresses for S are those from which S reaches Ceph
     claim,    \* "none", "promised" or "PROVEN"
@@ -62,7 +64,10 @@ LeaseLost == /\ lease = "runs" /\ lease' = "ended"
 VmsResumed == /\ lease = "ended" /\ freezes /\ claim = "none" /\ lease' = "runs"
               /\ UNCHANGED <<old, owned, beat, freezes, listed, claim, entry, osd, target, twice>>
 
-HostReset == /\ lease = "ended" /\ lease' = "reset" /\ old' = {}
+KeeperFed == /\ lease = "ended" /\ lease' = "overdue"
+             /\ UNCHANGED <<old, owned, beat, freezes, listed, claim, entry, osd, target, twice>>
+
+HostReset == /\ lease \in {"ended", "overdue"} /\ lease' = "reset" /\ old' = {}
              /\ UNCHANGED <<owned, beat, freezes, listed, claim, entry, osd, target, twice>>
 
 (* An OSD with an old map still serves S. *)
@@ -85,6 +90,7 @@ EntryAdded == Applies /\ entry' = TRUE /\ UNCHANGED <<source, claim, osd, target
 MapLands == entry /\ osd' = TRUE /\ UNCHANGED <<source, claim, entry, target, twice>>
 
 AbsenceProven == /\ Applies /\ (entry \/ Off("EntryConfirmed")) /\ Step("promised", "PROVEN")
+                 /\ lease \in {"overdue", "reset"} \/ Off("ResetIsDue")
                  /\ waits' = TRUE /\ UNCHANGED <<checks, new, used>>
 
 ---------------------------------------------------------------------------
@@ -105,7 +111,7 @@ DiskUsed == /\ \E disk \in new : /\ used' = used \cup {disk}
                                  /\ disk = "other" \/ osd = entry \/ Off("NewClientHasMap")
             /\ UNCHANGED <<source, claim, entry, osd, checks, waits, new, twice>>
 
-Next == \/ StartAdmitted \/ VmStarted \/ DiskAttached \/ BeatRound \/ LeaseLost \/ VmsResumed \/ HostReset
+Next == \/ StartAdmitted \/ VmStarted \/ DiskAttached \/ BeatRound \/ LeaseLost \/ VmsResumed \/ KeeperFed \/ HostReset
         \/ LateWriteLands \/ PromiseReceived \/ ClaimWithdrawn \/ EntryAdded \/ MapLands \/ AbsenceProven
         \/ Ticked \/ AgentStarted \/ VmMoved \/ DiskUsed
 
@@ -116,6 +122,9 @@ NeverTwice == ~twice
 (* An outage that the host survives costs it no disk. *)
 LeaseKeepsDisks == entry => lease # "runs"
 
-(* False: it shows that the VM does move before the reset. *)
+(* The guests keep their network, so they may overlap only after a late feed. *)
+OneGuest == old # {} /\ new # {} => lease = "overdue"
+
+(* False: it shows that the VM does move before a late reset. *)
 NeverEarly == new # {} => old = {}
 =============================================================================

@@ -127,11 +127,16 @@ ClaimWithdrawn(k) ==
     /\ claims[k].stage = "CLAIMED" /\ (Member(claims[k].claimer) \/ Member(claims[k].suspect))
     /\ Stage(k, "WITHDRAWN") /\ UNCHANGED <<machine, joined, gone, permits, flight>>
 
-(* A peer ends an open intent only when its holder's life is proven to be over, machine and all, and its command has
-   had its flight time: a holder that is merely without VMs may still send it. *)
-HolderOver(k) == \E j \in Claims :
-    /\ claims[j].stage = "PROVEN" /\ claims[j].suspect = claims[k].claimer /\ claims[k].claimerLife <= claims[j].life
-    /\ Off("TwoLevels") \/ (claims[j].level = "HOST_GONE" /\ claims[k].claimer \notin flying[k])
+(* A peer ends an open intent only when its holder is gone or has ended, and its command has had its flight time: a
+   holder that is merely without VMs may still send it. The level "ENDED" is VMS_GONE by a method that also ends the
+   incarnation. That kernel may still run a fence agent, so the peer first waits for the deadline of the call. *)
+HolderProofs(k) == {j \in Claims : /\ claims[j].stage = "PROVEN" /\ claims[j].suspect = claims[k].claimer
+                                   /\ claims[k].claimerLife <= claims[j].life}
+HolderOver(k) == \E j \in HolderProofs(k) :
+    \/ Off("TwoLevels")
+    \/ claims[j].level = "HOST_GONE" /\ claims[k].claimer \notin flying[k]
+    \/ /\ claims[j].level = "ENDED" /\ ~Off("EndsWithHolder")
+       /\ claims[k].claimer \notin flying[k] \/ (Off("CallRunsOut") /\ up[claims[k].claimer])
 MayPass(k) == claims[k].stage = "CLAIMED" \/ (claims[k].stage = "POWER_INTENT" /\ Off("IntentNotTakenOver"))
 
 (* At any moment: the claimer may be silent, may have restarted, or may hand the claim on itself. *)
@@ -193,9 +198,13 @@ SshFinished(k) ==
 PowerIntended(k) == /\ "power" \in Rungs /\ claims[k].suspect \notin Steady /\ claims[k].stage = "CLAIMED" /\ Works(k) /\ Stage(k, "POWER_INTENT")
                     /\ UNCHANGED <<machine, joined, gone, permits, flight>>
 
-(* No incarnation can bind a power command. *)
+(* No incarnation can bind a power command. A holder that has ended may never read that its intent is abandoned, so
+   no command begins after the lease of its sender. *)
 RunPower(k) ==
-    /\ claims[k].stage = "POWER_INTENT" /\ Works(k) /\ flying' = [flying EXCEPT ![k] = @ \cup {claims[k].claimer}]
+    /\ IF \E j \in HolderProofs(k) : claims[j].level = "ENDED"
+       THEN Off("OffWithinLease") /\ claims[k].stage \in {"POWER_INTENT", "ABANDONED"}
+       ELSE claims[k].stage = "POWER_INTENT"
+    /\ Works(k) /\ flying' = [flying EXCEPT ![k] = @ \cup {claims[k].claimer}]
     /\ UNCHANGED <<machine, record, said, shell, stale, death>>
 
 PowerLanded(k) ==
@@ -240,7 +249,13 @@ ByOperator(k) ==
     /\ LET s == claims[k].suspect
        IN /\ confirmed[s] = claims[k].life \/ (confirmed[s] # 0 /\ Off("ConfirmationOfThisLife"))
           /\ ~late[s] \/ Off("ConfirmationWaits")
-    /\ Proven(k, "VMS_GONE") /\ UNCHANGED <<machine, flight>>
+    /\ Proven(k, "ENDED") /\ UNCHANGED <<machine, flight>>
+
+(* The suspect has latched and stopped its VM, and its kernel runs on: the pill, or time with the action stop-vms. *)
+ByLatch(k) ==
+    /\ "latch" \in Rungs /\ MayProve(k) /\ ~Dead(k)
+    /\ runs' = [runs EXCEPT ![claims[k].suspect] = FALSE] /\ barrier' = [barrier EXCEPT ![claims[k].suspect] = TRUE]
+    /\ Proven(k, "ENDED") /\ UNCHANGED <<up, boot, hook, arm, flight>>
 
 (* An idle host may be up, and may have armed and started the VM since its last beat. Only the record tells. *)
 ByIdleTime(k) ==
@@ -248,7 +263,7 @@ ByIdleTime(k) ==
     /\ Off("IdleHoldsNothing") \/ ~\E p \in Permits : permits[p].stage = "REDEEMED" /\ permits[p].on = claims[k].suspect
     /\ Proven(k, "VMS_GONE") /\ UNCHANGED <<machine, flight>>
 
-AbsenceProven(k) == ByTime(k) \/ ByPower(k) \/ ByStatus(k) \/ ByOperator(k) \/ ByIdleTime(k)
+AbsenceProven(k) == ByTime(k) \/ ByPower(k) \/ ByStatus(k) \/ ByOperator(k) \/ ByLatch(k) \/ ByIdleTime(k)
 
 (* ABANDONED is written when no child that could still send is left: children hold the process lock. A join of the
    holder says the same of its old life, after the flight time. *)
@@ -395,6 +410,10 @@ OneClaim == \A j, k \in Claims :
         => claims[j].life # claims[k].life \/ claims[j].stage = "POWER_INTENT"
 (* I5, as far as fences reach: none ends a VM of another life than the one that was claimed. *)
 NoStaleKill == ~stale
+(* I7, as far as intents reach: a holder that is dead and proven keeps no host barred once its command has landed. *)
+NoOrphanIntent == \A k \in Claims :
+    (claims[k].stage = "POWER_INTENT" /\ ~up[claims[k].claimer] /\ HolderProofs(k) # {} /\ Landed(k))
+        => ENABLED PowerAbandoned(k)
 (* Two that suspect each other cannot both be fenced. *)
 NoMutualFence == \A j, k \in Claims :
     ~(/\ j # k /\ Standing(j) /\ Standing(k)
