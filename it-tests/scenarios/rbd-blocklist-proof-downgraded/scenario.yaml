@@ -20,7 +20,7 @@ steps:
   - await: {sees: {host: all, of: all}, within: 60s}
   - wait: 10s
   - power-off: h1
-  - await: {claim: {suspect: h1, stage: PROVEN}, within: 16s}
+  - await: {claim: {suspect: h1, stage: PROVEN}, within: 19s}
   - downgrade-agent: h3
   - await: {sees: {host: h3, of: h2}, within: 60s}
   - ask: {vm: v1, lastHost: h1, destination: h3, until: ALLOW, for: 40s}

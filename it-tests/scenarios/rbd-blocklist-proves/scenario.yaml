@@ -28,8 +28,10 @@ steps:
   - wait: 3s
   - stop-sshd: h1
   - pause-agent: {host: h1, keep-down: true}
-  - await: {process: {vm: v1, on: h2}, within: 20s}
+  - await: {blocklisted: h1, within: 16s}
   - await: {process: {vm: v1, on: h1}, within: 1s}
+  - await: {reset: h1, within: 20s}
+  - await: {process: {vm: v1, on: h2}, within: 12s}
   - shell:
       on: h3
       run: |
@@ -40,10 +42,9 @@ steps:
       ends: 1
       mentions: ["only Ceph's blocklist has stopped the VMs of host h1"]
   - await: {writing: {vm: v1, on: h2}, within: 30s}
-  - await: {reset: h1}
   - shell: {on: h3, run: virsh create /run/other.xml, within: 45s}
 expect:
   fenced: h1
   writers: {v1: [h1, h2]}
-  order: [pause-agent, h2 has a process of v1, h1's watchdog fired]
-  invariants: {I1: violated}
+  order: [pause-agent, h1's watchdog fired, h2 has a process of v1]
+  invariants: {I1: ok}

@@ -14,6 +14,7 @@ public final class TakeoverTime {
     public static final long NEVER = Long.MAX_VALUE / 2;
 
     private static final long MILLION = 1_000_000;
+    private static final long DEFAULT_FLIGHT_NS = 1_000 * MILLION;
 
     private TakeoverTime() {}
 
@@ -57,6 +58,18 @@ public final class TakeoverTime {
                 d.suspect().toNanos(),
                 marginNs(config, watchdogNs, true));
         return ns(terms, config.rhoPpm());
+    }
+
+    /**
+     * From a host's last renewal to its ordinary reset, which no late feed has put off, on the observer's clock.
+     * Terms do not name the keeper's lead, but their margin includes the rest of the countdown and a flight time.
+     * Nor do they name that flight time, so this takes the observer's, and at most the default.
+     */
+    public static long ordinaryResetNs(Terms terms, CellConfig observer) {
+        long byMarginNs = terms.marginNs() - Math.min(observer.flight().toNanos(), DEFAULT_FLIGHT_NS);
+        long byLongestLeadNs = terms.watchdogNs() - terms.actNs() - terms.selfNs() / 5;
+        long afterExpiryNs = Math.min(terms.watchdogNs(), Math.max(0, Math.max(byMarginNs, byLongestLeadNs)));
+        return withDrift(terms.selfNs() + terms.actNs() + afterExpiryNs, observer.rhoPpm());
     }
 
     /**

@@ -8,7 +8,10 @@ import io.quorumfence.model.Terms;
 import io.quorumfence.model.WatchdogKind;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class TakeoverTimeTest {
     private static final long SECOND = 1_000_000_000L;
@@ -47,6 +50,48 @@ class TakeoverTimeTest {
         assertThatThrownBy(() -> TakeoverTime.ns(terms(1, 1, 1, 1), 1_000_000))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> TakeoverTime.ns(terms(1, 1, 1, 1), -1)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void theOrdinaryResetIsDueWhenTheWatchdogFires() {
+        assertThat(TakeoverTime.ordinaryResetNs(published(Configs.valid(), 5 * SECOND, 1, true), Configs.valid()))
+                .isBetween(13 * SECOND, 13_050_000_000L);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Profile.class)
+    void theOrdinaryResetIsNeverDueEarlyWhateverTheKeeperDeviceOrHold(Profile profile) {
+        for (int flight : new int[] {1, 3}) {
+            CellConfig host =
+                    Configs.timed(profile.deadlines(), 1000, Duration.ofSeconds(flight), SelfFenceAction.STOP_VMS);
+            for (long timeoutNs = SECOND; timeoutNs <= 60 * SECOND; timeoutNs += SECOND) {
+                for (int counts = 1; counts <= 2; counts++) {
+                    assertCovers(published(host, timeoutNs, counts, false), 0);
+                    Terms leading = published(host, timeoutNs, counts, true);
+                    long leadNs = Math.min(timeoutNs, TakeoverTime.leadNs(host));
+                    assertCovers(leading, leadNs);
+                    assertCovers(leading.withHold(600 * SECOND), leadNs);
+                }
+            }
+        }
+    }
+
+    /** The observer has the default flight time, or a longer one. */
+    private static void assertCovers(Terms terms, long leadNs) {
+        long resetNs = terms.selfNs() + terms.actNs() - leadNs + terms.watchdogNs();
+        for (int flight : new int[] {1, 4}) {
+            CellConfig observer = Configs.timed(
+                    Profile.NORMAL.deadlines(), 1000, Duration.ofSeconds(flight), SelfFenceAction.STOP_VMS);
+            assertThat(TakeoverTime.ordinaryResetNs(terms, observer))
+                    .as("%s", terms)
+                    .isStrictlyBetween(resetNs + resetNs / 500, TakeoverTime.ns(terms, 1000));
+        }
+    }
+
+    private static Terms published(CellConfig host, long timeoutNs, int counts, boolean leads) {
+        Deadlines d = host.deadlines();
+        long marginNs = TakeoverTime.marginNs(host, timeoutNs, counts * timeoutNs, leads);
+        return terms(d.self().toNanos(), d.act().toNanos(), counts * timeoutNs, marginNs);
     }
 
     private static Terms terms(long self, long act, long watchdog, long margin) {

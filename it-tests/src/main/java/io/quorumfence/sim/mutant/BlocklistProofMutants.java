@@ -17,8 +17,14 @@ final class BlocklistProofMutants {
                         .core("fencing/BlocklistMethod.java", "|| nowNs <= leaseEndNs(deadline))", ")")
                         .shownBy("ceph-early-claim"),
                 Mutant.of("ceph-proof-without-an-entry", "28")
-                        .core("fencing/BlocklistMethod.java", "return isConfirmed", "return true")
+                        .core("fencing/BlocklistMethod.java", "if (!isConfirmed) {", "if (false) {")
                         .shownBy("ceph-denied"),
+                Mutant.of("ceph-proof-before-the-reset", "28")
+                        .core("fencing/BlocklistMethod.java", "nowNs > resetDueNs(deadline)", "true")
+                        .shownBy("ceph-twice"),
+                Mutant.of("ceph-proof-assumes-the-longest-lead", "28")
+                        .shared("config/TakeoverTime.java", "Math.max(byMarginNs, byLongestLeadNs)", "byLongestLeadNs")
+                        .shownBy("ceph-twice-old-keeper"),
                 Mutant.of("ceph-proof-misses-a-late-start", "28")
                         .core("fencing/BlocklistMethod.java", "beat.vms().names(permit.vm())", "true")
                         .shownBy("ceph-started"),
@@ -53,7 +59,7 @@ final class BlocklistProofMutants {
                                 "ceph-proof-waits-too-little",
                                 "EarlyProof.java",
                                 "leftNs(claim, turn) > 0",
-                                "leftNs(claim, turn) > 13 * SECOND_NS")
+                                "leftNs(claim, turn) > 10 * SECOND_NS")
                         .shownBy("ceph-attached"));
     }
 }

@@ -1,29 +1,58 @@
 package io.quorumfence.sim.script;
 
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.Deadlines;
+import io.quorumfence.config.Profile;
 import io.quorumfence.model.DeclaredClass;
+import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.sim.schedule.GuideSettings;
 import io.quorumfence.sim.script.InstalledCell.With;
+import io.quorumfence.sim.world.ConfigChange;
+import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimCeph;
+import io.quorumfence.sim.world.SimKeeper;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Ceph's blocklist as the proof (rule 28), in an installed cell whose VM disks are on Ceph. h1 fails. */
 final class BlocklistProofAttacks {
     private static final VmId VM = DefaultCell.vmOf(1);
     private static final VmId SECOND = new VmId(new UUID(9, 1));
 
-    /** The lease, and two seconds for the entry, the proof and the start. */
-    private static final long EARLY_MS = 12_000;
+    /** The ordinary reset, and two seconds for the proof and the start. */
+    private static final long EARLY_MS = 15_000;
 
     private BlocklistProofAttacks() {}
 
     static List<Attack> all() {
+        return Stream.concat(ofConditions().stream(), ofWatchdogs().stream()).toList();
+    }
+
+    private static List<Attack> ofWatchdogs() {
+        Deadlines normal = Profile.NORMAL.deadlines();
+        Deadlines patient = Profile.PATIENT.deadlines();
         return List.of(
-                attack("loss", "its VM moves when its lease has ended", BlocklistProofAttacks::powerLoss),
+                twice("", "with the defaults", normal, normal, keeper -> {}),
+                twice("-itco", "its watchdog counts twice", normal, normal, SimKeeper::countTwice),
+                twice("-short-itco", "the same, from 3 s", watchdog(3), normal, SimKeeper::countTwice),
+                twice("-old-keeper", "its keeper feeds until the expiry", normal, normal, SimKeeper::ignoreLead),
+                twice("-patient", "with the profile patient", patient, patient, keeper -> {}),
+                twice("-patient-alone", "only h1 has that profile", patient, normal, keeper -> {}),
+                twice("-long", "all watchdogs take 30 s", watchdog(30), watchdog(30), keeper -> {}),
+                twice("-long-alone", "only its watchdog takes 30 s", watchdog(30), normal, keeper -> {}),
+                twice("-long-peers", "only the peers' watchdogs take 30 s", normal, watchdog(30), keeper -> {}));
+    }
+
+    private static List<Attack> ofConditions() {
+        return List.of(
+                attack("loss", "its VM moves when its reset is due", BlocklistProofAttacks::powerLoss),
                 attack(
                         "dead-bmc",
                         "its BMC dies with it, and no off delays the proof",
@@ -36,7 +65,7 @@ final class BlocklistProofAttacks {
                         With.BMC),
                 attack(
                         "zombie",
-                        "its VM cannot be killed, and starts elsewhere before the reset",
+                        "its VM cannot be killed, and starts elsewhere before a late reset",
                         BlocklistProofAttacks::zombie),
                 attack("denied", "the monitors refuse the entry", BlocklistProofAttacks::denied),
                 attack("attached", "its VM gets another disk after the last beat", BlocklistProofAttacks::attached),
@@ -122,8 +151,48 @@ final class BlocklistProofAttacks {
         cell.stage.isolate(1, 1);
     }
 
+    /** The keeper is killed just before the reset, so Linux feeds once more. */
+    private static void resetLate(InstalledCell cell) {
+        cell.stage.cell.time.after(11_500 * SimCell.MILLI, cell.h(1).keeper::die);
+    }
+
+    private static Deadlines watchdog(int seconds) {
+        Deadlines d = Profile.NORMAL.deadlines();
+        return new Deadlines(d.beat(), d.suspect(), d.self(), d.act(), Duration.ofSeconds(seconds), d.margin());
+    }
+
+    private static Attack twice(String name, String what, Deadlines own, Deadlines peers, Consumer<SimKeeper> keeper) {
+        return new Attack("ceph-twice" + name, "it is cut off, and its agent hangs; " + what, () -> {
+            List<CellConfig> guide = GuideSettings.configs(3, false, false);
+            InstalledCell cell = new InstalledCell(IntStream.range(0, 3)
+                    .mapToObj(i -> ConfigChange.with(guide.get(i), i == 0 ? own : peers, SelfFenceAction.STOP_VMS))
+                    .toList());
+            keeper.accept(cell.h(1).keeper);
+            ceph(cell).turnOnWithDisks();
+            cell.run(10_000);
+            cell.stage.isolate(1, 1);
+            cell.h(1).sshOpen = false;
+            cell.h(1).agent.hangOnDisk(Long.MAX_VALUE / 4);
+            mustMoveAtTheReset(cell, own);
+            return cell.stage.verdict();
+        });
+    }
+
+    private static void mustMoveAtTheReset(InstalledCell cell, Deadlines own) {
+        Stage stage = cell.stage;
+        boolean isListed =
+                stage.await(own.self().toMillis() + 1_000, () -> ceph(cell).lists(cell.h(1)));
+        stage.must(isListed, "I7", "h1 is not blocklisted when its lease has ended");
+        stage.await(60_000, () -> cell.h(1).resetting || stage.isProven(1));
+        stage.must(cell.h(1).resetting, "PROOF", "h1 is proven before its watchdog fires");
+        stage.must(cell.h(1).vms.isRunning(VM) || !cell.h(1).up, "SCRIPT", "h1 has stopped its VM itself");
+        cell.mustMove(1, 3_000);
+        stage.must(ceph(cell).proofs == 1, "I7", "the blocklist was not the proof");
+    }
+
     private static void zombie(InstalledCell cell) {
         cutOffUnkillable(cell);
+        resetLate(cell);
         cell.mustMove(1, EARLY_MS);
         cell.stage.must(cell.h(1).vms.isRunning(VM), "SCRIPT", "the old VM has ended first");
         cell.run(20_000);
@@ -137,6 +206,7 @@ final class BlocklistProofAttacks {
 
     private static void attached(InstalledCell cell) {
         cutOffUnkillable(cell);
+        resetLate(cell);
         cell.run(2_000);
         ceph(cell).disks.attachOther(cell.h(1), VM);
         cell.run(19_000);

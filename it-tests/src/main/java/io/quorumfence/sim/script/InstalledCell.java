@@ -36,16 +36,22 @@ final class InstalledCell {
     final RecoveryStage recovery;
 
     InstalledCell(int hosts, With... options) {
-        List<With> with = List.of(options);
-        List<CellConfig> configs = DefaultCell.configs(hosts, Profile.NORMAL, SelfFenceAction.STOP_VMS, false).stream()
-                .map(one -> with.contains(With.FREEZE) ? ConfigChange.freezing(one) : one)
-                .map(one -> with.contains(With.BMC) ? one.climbing(bmcs(one.hosts(), with)) : one)
-                .map(one -> one.hooked(DefaultCell.ENFORCE))
-                .toList();
+        this(configs(hosts, List.of(options)));
+    }
+
+    InstalledCell(List<CellConfig> configs) {
         stage = new Stage(configs, 42, true);
         stage.cell.tickNs = 50 * SimCell.MILLI;
         recovery = new RecoveryStage(stage, SimOwners.Setup.PLAIN);
         stage.run(5_000);
+    }
+
+    private static List<CellConfig> configs(int hosts, List<With> with) {
+        return DefaultCell.configs(hosts, Profile.NORMAL, SelfFenceAction.STOP_VMS, false).stream()
+                .map(one -> with.contains(With.FREEZE) ? ConfigChange.freezing(one) : one)
+                .map(one -> with.contains(With.BMC) ? one.climbing(bmcs(one.hosts(), with)) : one)
+                .map(one -> one.hooked(DefaultCell.ENFORCE))
+                .toList();
     }
 
     static Attack attack(String name, String what, int hosts, Consumer<InstalledCell> script, With... options) {

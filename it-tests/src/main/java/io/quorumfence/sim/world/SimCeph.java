@@ -265,6 +265,11 @@ public final class SimCeph {
         if (!isShutOut(claim) || disks.unlisted.contains(claim.suspect())) {
             cell.oracle.broken("PROOF", "the blocklist proves " + claim.suspect() + " absent, and Ceph serves it");
         }
+        SimHost host = cell.host(claim.suspect());
+        boolean hasGuests = claim.incarnation().equals(host.tmpfs.life) && !host.vms.isEmpty();
+        if (hasGuests && host.keeper.awaitsOrdinaryReset()) {
+            cell.oracle.broken("PROOF", "the blocklist proves " + host.id + " absent before its ordinary reset");
+        }
     }
 
     /** A host that has rejoined, or has removed its own entry since, has no old VMs left. */

@@ -72,6 +72,11 @@ public final class SimKeeper {
         return expiryNs == LocalCommand.NO_EXPIRY ? expiryNs : expiryNs - leadNs();
     }
 
+    /** Whether the watchdog has yet to fire, although no late feed has put it off. */
+    boolean awaitsOrdinaryReset() {
+        return isFeeding() && lateFeeds == 0;
+    }
+
     boolean fedTwiceLate() {
         return lateFeeds > 1;
     }

@@ -11,10 +11,11 @@ import io.quorumfence.record.CellRecord;
 
 /**
  * The proof by Ceph's blocklist (rule 28). Once the lease of an armed suspect has ended, it cannot keep its VMs. An
- * entry then costs it nothing more, and stops their writes before its watchdog is known to have done so.
+ * entry then costs it nothing more, and stops their writes before its watchdog is known to have done so. The guests
+ * keep their network, so the entry proves only once the ordinary reset is due.
  */
 final class BlocklistMethod {
-    /** For so long after the lease, no off goes to a silent fence device, because every proof would wait for it. */
+    /** For so long, no off goes to a silent fence device, because every proof would wait for it. */
     private static final long HEAD_START_NS = 5_000 * Timing.MILLI;
 
     private final FencingContext s;
@@ -43,15 +44,19 @@ final class BlocklistMethod {
             return Finding.NOTHING_NEW;
         }
         isWanted = true;
-        return isConfirmed
+        if (!isConfirmed) {
+            return new Finding.Waiting("waiting for its entry on Ceph's blocklist, or its watchdog deadline");
+        }
+        return nowNs > resetDueNs(deadline)
                 ? new Finding.Proven(BlocklistProof.of(withDrift(deadline.opensNs() - nowNs)))
-                : new Finding.Waiting("waiting for its entry on Ceph's blocklist, or its watchdog deadline");
+                : new Finding.Waiting("Ceph's blocklist rejects it; waiting until its watchdog reset is due");
     }
 
-    /** Whether this method is expected to prove in a moment. */
+    /** Whether this method is expected to prove without further help. */
     boolean isImminent(long nowNs) {
         WatchdogDeadline deadline = time.deadline();
-        return applies(deadline, nowNs) && nowNs <= leaseEndNs(deadline) + HEAD_START_NS;
+        return applies(deadline, nowNs)
+                && nowNs <= (isConfirmed ? resetDueNs(deadline) : leaseEndNs(deadline)) + HEAD_START_NS;
     }
 
     boolean isWanted() {
@@ -107,6 +112,11 @@ final class BlocklistMethod {
     /** The terms include a hold or a long lease. */
     private long leaseEndNs(WatchdogDeadline deadline) {
         return lastSeenNs(deadline) + withDrift(deadline.terms().orElseThrow().selfNs());
+    }
+
+    private long resetDueNs(WatchdogDeadline deadline) {
+        return lastSeenNs(deadline)
+                + TakeoverTime.ordinaryResetNs(deadline.terms().orElseThrow(), s.config);
     }
 
     private long withDrift(long spanNs) {
