@@ -205,7 +205,7 @@ public record CellRecord(
                 .isPresent();
     }
 
-    /** Whether the kernel whose power command a claim may have under way is proven to run no more (rule 9). */
+    /** Whether the holder of a power intent is gone or has ended, and so begins no more commands (rule 9). */
     public boolean isPowerHolderGone(Claim claim) {
         return PowerRules.isHolderGone(claim, this);
     }

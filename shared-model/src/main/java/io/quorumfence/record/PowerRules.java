@@ -89,7 +89,7 @@ final class PowerRules {
             return new Rejected(
                     CellRefusal.CLAIM_CLOSED, "fence claim " + wish.token() + " is " + Phrases.words(claim.stage()));
         }
-        // The same kernel can tell that its commands have ended; a dead one has none.
+        // The same kernel can tell that its commands have ended; a peer waits out those of a holder that is gone.
         boolean own = claim.claimer().equals(wish.by())
                 && claim.claimerIncarnation().bootId().equals(wish.life().bootId());
         boolean successor = record.isJoined(wish.by(), wish.life()) && isHolderGone(claim, record);
@@ -103,7 +103,7 @@ final class PowerRules {
         return new Applied(draft.next());
     }
 
-    /** Whether the kernel that may have a command of this claim under way is proven to run no more. */
+    /** Whether the holder is proven to begin no more commands: its kernel is gone, or its incarnation has ended. */
     static boolean isHolderGone(Claim claim, CellRecord record) {
         HostId holder = claim.claimer();
         Incarnation life = claim.claimerIncarnation();
@@ -112,7 +112,9 @@ final class PowerRules {
             return false;
         }
         boolean sameKernel = entry.incarnation().bootId().equals(life.bootId());
-        return sameKernel ? entry.gone() : entry.incarnation().isLaterThan(life);
+        return sameKernel
+                ? entry.gone() || EndedLives.isEnded(record, holder)
+                : entry.incarnation().isLaterThan(life);
     }
 
     /** A new kernel of the holder joined, and joins only after the flight time of its earlier one's commands (H15b). */

@@ -19,7 +19,7 @@ class PowerIntentProperties {
     private static final Rung[] RUNGS = Rung.values();
 
     @Property(tries = 400)
-    void anOpenIntentEndsOnlyByItsHolderOrWithHisKernel(@ForAll long seed) {
+    void anOpenIntentEndsOnlyByItsHolderOrAfterItsHoldersEnd(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         CellRecord record = Story.ofJoined(3).record();
         for (int i = 0; i < 60; i++) {
@@ -62,7 +62,12 @@ class PowerIntentProperties {
 
     private static boolean isGone(CellRecord record, Claim open) {
         HostEntry entry = record.host(open.claimer()).orElseThrow();
+        boolean hasEnded = record.standingClaimOn(open.claimer(), entry.incarnation())
+                .flatMap(Claim::proof)
+                .filter(proof -> Set.of(Rung.TIME, Rung.PILL, Rung.OPERATOR).contains(proof.rung()))
+                .isPresent();
         return entry.gone()
+                || hasEnded
                 || !entry.incarnation()
                         .bootId()
                         .equals(open.claimerIncarnation().bootId());

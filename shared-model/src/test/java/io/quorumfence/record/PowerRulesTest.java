@@ -212,14 +212,43 @@ class PowerRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SIBLING_SSH, VMS_GONE, power-intent", "TIME, VMS_GONE, power-intent", "TIME, HOST_GONE, applied"})
-    void anotherAbandonsItOnlyWhenTheHoldersKernelIsProvenGone(Rung rung, ProofLevel level, String result) {
+    @CsvSource({
+        "SIBLING_SSH, VMS_GONE, power-intent",
+        "TIME, VMS_GONE, applied",
+        "PILL, VMS_GONE, applied",
+        "OPERATOR, VMS_GONE, applied",
+        "TIME, HOST_GONE, applied"
+    })
+    void anotherAbandonsItOnlyWhenTheHolderIsGoneOrHasEnded(Rung rung, ProofLevel level, String result) {
         intended();
         RecordChange byC = cell.abandon(C);
 
         cell.fence(C, A, rung, level);
 
         assertThat(cell.result(byC)).isEqualTo(result);
+    }
+
+    @Test
+    void anEndedHolderThatHasRejoinedOnItsKernelKeepsIt() {
+        intended();
+        RecordChange byC = cell.abandon(C);
+
+        cell.fence(C, A, Rung.PILL, ProofLevel.VMS_GONE).then(new RecordChange.Join(A, life(2, 1)));
+
+        assertThat(cell.result(byC)).isEqualTo("power-intent");
+    }
+
+    /** So agents of every release read the record, and find the suspect free. */
+    @Test
+    void theEndOfItsHolderLeavesTheRecordThatTheHolderWouldWrite() {
+        intended();
+        RecordChange byHolder = cell.abandon(A);
+        RecordChange byC = cell.abandon(C);
+        CellRecord ended = cell.fence(C, A, Rung.OPERATOR, ProofLevel.VMS_GONE).record();
+
+        assertThat(cell.then(byC).record())
+                .isEqualTo(Story.from(ended).then(byHolder).record());
+        assertThat(cell.record().isBarred(B)).isFalse();
     }
 
     @Test

@@ -14,6 +14,8 @@ final class PowerMutants {
                 firstStatusProves(),
                 flightOfAnOffIgnored(),
                 processOfAnOffIgnored(),
+                intentOutlivesItsHolder(),
+                callOfAnEndedHolderIgnored(),
                 joinsAtOnce(),
                 holderWithdraws(),
                 unwitnessed(),
@@ -99,6 +101,18 @@ final class PowerMutants {
                         "endedNs.put(claim.token(), nowNs);")
                 .core("PowerIntents.java", "Math.max(ended, lastCallOverNs())", "ended")
                 .shownBy("POWERRESTART");
+    }
+
+    private static Mutant intentOutlivesItsHolder() {
+        return Mutant.of("intent-outlives-its-holder", "9")
+                .shared("record/PowerRules.java", " || EndedLives.isEnded(record, holder)", "")
+                .shownBy("orphan-intent");
+    }
+
+    private static Mutant callOfAnEndedHolderIgnored() {
+        return Mutant.of("call-of-an-ended-holder-ignored", "9")
+                .core("PowerIntents.java", "hasOnlyEnded ? longestCallNs() : 0", "0")
+                .shownBy("intent-holder-ended");
     }
 
     private static Mutant joinsAtOnce() {

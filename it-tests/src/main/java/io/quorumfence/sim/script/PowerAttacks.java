@@ -4,6 +4,7 @@ import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Claim;
@@ -36,6 +37,7 @@ final class PowerAttacks {
                 new Attack("POWERRESTART", "the holder's agent restarts, its call goes on", () -> restart(false)),
                 new Attack("POWERBOOT", "the cell is switched on, one host later than the others", PowerAttacks::boot),
                 new Attack("POWERHOLDER", "the holder dies for good", PowerAttacks::holder),
+                new Attack("intent-holder-ended", "the holder ends, and its call goes on", PowerAttacks::ended),
                 new Attack("POWERUNSEEN", "the claimer's agent restarts, and saw nobody alive", PowerAttacks::unseen),
                 new Attack("POWERHELDUP", "a holder is paused over the end of a call", PowerAttacks::heldUp),
                 new Attack("POWERDISARM", "a holder's reaction is switched off", PowerAttacks::disarmed),
@@ -53,10 +55,14 @@ final class PowerAttacks {
     }
 
     static Stage powered(List<CellConfig> plain, Duration flight) {
+        return powered(plain, flight, Duration.ofSeconds(6));
+    }
+
+    private static Stage powered(List<CellConfig> plain, Duration flight, Duration timeout) {
         FenceLadder.Rungs powered = new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS);
         Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
         plain.get(0).hosts().forEach(host -> rungs.put(host, powered));
-        FenceLadder ladder = new FenceLadder(rungs, flight, Duration.ofSeconds(6));
+        FenceLadder ladder = new FenceLadder(rungs, flight, timeout);
         return new Stage(plain.stream().map(one -> one.climbing(ladder)).toList(), 42);
     }
 
@@ -236,6 +242,31 @@ final class PowerAttacks {
         stage.await(40_000, () -> stage.isProven(3) && stage.isGone(holder.index + 1));
         stage.must(stage.isProven(3), "I7", "the holder is proven gone, and h3 is nobody's for ever");
         stage.must(stage.record().gone().contains(holder.id), "I7", "the holder is not proven gone by its device");
+        return stage.verdict();
+    }
+
+    /** The holder obeys the pill. Its watchdog is slow, so its fence agent lives to reach the device much later. */
+    private static String ended() {
+        Deadlines d = Profile.FAST.deadlines();
+        Deadlines slow = new Deadlines(d.beat(), d.suspect(), d.self(), d.act(), Duration.ofSeconds(30), d.margin());
+        List<CellConfig> configs = Schedule.configs(5, 3, 1, slow, STOP_VMS, 5, false);
+        Stage stage = powered(configs, Duration.ofSeconds(1), Duration.ofSeconds(20));
+        stage.vmOn(3).cell.power.stallNs = 19_000 * SimCell.MILLI;
+        stage.isolate(3, 1);
+        SimHost holder = intended(stage);
+        int number = holder.index + 1;
+        stage.run(200);
+        stage.cell.power.silent.add(holder.id);
+        stage.cell.power.lockLost = true; // the next agent cannot end the call
+        stage.restartAgent(number, 100);
+        stage.isolate(number, 1);
+        stage.run(7_000);
+        stage.hang(number, 0, -1);
+        DefaultCell.mustBeProven(stage, number, 3_000);
+        stage.must(stage.cell.power.sent == 0, "SCRIPT", "the off has left before its sender has ended");
+        stage.must(stage.await(13_000, () -> stage.cell.power.sent > 0), "SCRIPT", "the off is never sent");
+        stage.run(8_000);
+        stage.must(stage.await(5_000, () -> !stage.record().isBarred(stage.h(3).id)), "I7", "the intent stays open");
         return stage.verdict();
     }
 

@@ -2,9 +2,14 @@ package io.quorumfence.sim.script;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.Proof;
+import io.quorumfence.model.Rung;
+import io.quorumfence.sim.schedule.GuideSettings;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.sim.world.SimOperators;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -41,7 +46,12 @@ final class PowerProofAttacks {
                         "intent-late-off",
                         "the off lands after the proof and a new boot",
                         5,
-                        PowerProofAttacks::lateOff));
+                        PowerProofAttacks::lateOff),
+                orphan("orphan-intent", 15, true, Rung.TIME),
+                orphan("orphan-intent-confirmed", 15, true, Rung.OPERATOR),
+                orphan("orphan-intent-before", 2, true, Rung.TIME),
+                orphan("orphan-intent-after", 40, true, Rung.OPERATOR),
+                orphan("orphan-intent-no-bmc", 15, false, Rung.TIME));
     }
 
     private static Attack attack(String name, String what, int hosts, Consumer<InstalledCell> script) {
@@ -150,6 +160,44 @@ final class PowerProofAttacks {
         stage.powerOff(holder.index + 1);
         cell.mustMove(holder.index + 1, 30_000);
         cell.mustMove(1, 1_000);
+        stage.must(stage.record().isBarred(cell.h(1).id), "POWER", "the intent has ended before its call");
+        stage.must(stage.await(30_000, () -> !stage.record().isBarred(cell.h(1).id)), "I7", "the intent stays open");
+    }
+
+    /** Only with BMCs, and only between h1's lease and its proof, does h2 die with an intent. */
+    private static Attack orphan(String name, int gapSeconds, boolean hasBmcs, Rung end) {
+        return new Attack(name, "both feeds fail " + gapSeconds + " s apart, and only h1 returns", () -> {
+            InstalledCell cell = new InstalledCell(GuideSettings.configs(2, false, hasBmcs));
+            Stage stage = cell.stage;
+            loseBothFeeds(cell, gapSeconds);
+            boolean isIntended = stage.claimOn(1).map(Claim::stage).equals(Optional.of(ClaimStage.POWER_INTENT));
+            stage.must(isIntended == (hasBmcs && gapSeconds == 15), "SCRIPT", "the intent is not as planned");
+            stage.await(160_000, () -> stage.leaseLives(1));
+            if (end == Rung.OPERATOR) {
+                cell.run(5_000);
+                new SimOperators(stage.cell).confirmDead(cell.h(2), false, true);
+            }
+            DefaultCell.mustBeProven(stage, 2, 40_000);
+            Optional<Rung> rung = stage.claimOn(2).flatMap(Claim::proof).map(Proof::rung);
+            stage.must(rung.equals(Optional.of(end)), "SCRIPT", "h2 is proven by " + rung);
+            boolean run = stage.await(
+                    25_000, () -> IntStream.of(1, 2).allMatch(vm -> cell.h(1).vms.isRunning(DefaultCell.vmOf(vm))));
+            stage.must(run, "I7", "h2 has ended, and a VM stays down");
+            return stage.verdict();
+        });
+    }
+
+    /** Each BMC dies with its host's feed. That of h1 returns at the end. */
+    private static void loseBothFeeds(InstalledCell cell, int gapSeconds) {
+        Stage stage = cell.stage;
+        stage.cell.bootFloorNs = 120_000 * SimCell.MILLI;
+        stage.cell.power.silent.add(cell.h(1).id);
+        stage.powerOff(1);
+        cell.run(gapSeconds * 1_000L);
+        stage.cell.power.silent.add(cell.h(2).id);
+        stage.powerOff(2);
+        stage.cell.power.silent.remove(cell.h(1).id);
+        cell.h(1).powerOn();
     }
 
     private static void lateOff(InstalledCell cell) {

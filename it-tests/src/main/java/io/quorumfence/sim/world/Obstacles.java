@@ -430,11 +430,12 @@ public final class Obstacles {
         return record.claims().stream().filter(claim -> claim.stage() == ClaimStage.POWER_INTENT);
     }
 
-    /** A holder of which only the VMs are proven gone leaves the count, but may still send its command. */
+    /** Only a holder that is neither gone nor ended may still send its command. */
     private boolean isHeldByDeadHost(SimHost host) {
         return intents()
                 .anyMatch(claim -> claim.suspect().equals(host.id)
                         && !cell.host(claim.claimer()).agent.isResponsive()
+                        && !hasEnded(claim.claimer(), record)
                         && record.host(claim.claimer()).filter(HostEntry::gone).isEmpty());
     }
 

@@ -62,7 +62,7 @@ final class OperatorMethod {
         return ssh.verdict().isEmpty() && nowNs - work.climbedNs <= limitNs + s.lanes.decisionDelayNs();
     }
 
-    /** An operator may err, so the proof neither removes the host from majorities nor releases its power intents. */
+    /** An operator may err, so the host counts as ended, and not as gone (rule 1). */
     private static Proof proof(Confirmation confirmation) {
         String storm = confirmation.overridesStorm() ? ", storm guard overridden" : "";
         return new Proof(

@@ -9,6 +9,7 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.EndedLives;
 import io.quorumfence.record.RecordChange;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
 /**
  * Ends power intents that nobody works on: those of this kernel once its last process for them is surely gone and the
  * flight time has passed since, those of a kernel that is proven gone once this host has known that for as long.
+ * A holder that has only ended gets the time of a whole call on top.
  */
 final class PowerIntents {
     /** Not yet known to have ended. */
@@ -75,7 +77,7 @@ final class PowerIntents {
                     own(claim, nowNs, out);
                 }
             } else if (s.lease.lives(nowNs) && record.isPowerHolderGone(claim)) {
-                ofTheGone(claim, nowNs);
+                ofTheGone(claim, EndedLives.isEnded(record, claim.claimer()), nowNs);
             }
         }
         if (!endedNs.isEmpty()) {
@@ -97,12 +99,18 @@ final class PowerIntents {
 
     /** A lock file that was lost says nothing of a call that an earlier process began: that one's deadline does. */
     private long lastCallOverNs() {
-        return s.facts.processStartNs() + s.config.ladder().powerTimeout().toNanos() + OVERRUN_NS;
+        return s.facts.processStartNs() + longestCallNs();
     }
 
-    private void ofTheGone(Claim claim, long nowNs) {
-        FirstSeen seen = s.replica.goneSeen(claim.claimer());
-        if (seen != null && nowNs >= seen.sinceNs() + s.timing.powerFlightNs()) {
+    private long longestCallNs() {
+        return s.config.ladder().powerTimeout().toNanos() + OVERRUN_NS;
+    }
+
+    /** @param hasOnlyEnded the holder begins no call any more, but its kernel may still run one */
+    private void ofTheGone(Claim claim, boolean hasOnlyEnded, long nowNs) {
+        FirstSeen seen = hasOnlyEnded ? s.replica.endedSeen(claim.claimer()) : s.replica.goneSeen(claim.claimer());
+        long callNs = hasOnlyEnded ? longestCallNs() : 0;
+        if (seen != null && nowNs >= seen.sinceNs() + callNs + s.timing.powerFlightNs()) {
             abandon(claim, new RecordChange.AbandonPower(claim.token(), s.self(), s.local.requireLife()), nowNs);
         }
     }
