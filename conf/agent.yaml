@@ -366,9 +366,9 @@ power:
 #   # For one read of the cell record and one Ceph command together, 2s to 2m. Too low: slow monitors or storages block
 #   # failovers. Too high: a fenced host that has rejoined waits that long before it starts VMs. Default: 10s.
 #   timeout: 10s
-#   # Where a host's VMs write only through librbd, its entry proves them gone as soon as its lease has ended. The old
-#   # guests may keep their network until the watchdog deadline, so turn it off if guests mount shared storage
-#   # themselves. Default: true.
+#   # Where a host's VMs write only through librbd, its entry proves them gone as soon as its reset is due. If that is
+#   # late, the old guests keep their network until the watchdog deadline, so turn it off if guests mount shared
+#   # storage themselves. Default: true.
 #   earlyProof: true
 #   # Marks a host's OSDs down once its fence device reports off, which shortens the stall of all guests. The Ceph user
 #   # needs `allow command "osd down"`. Default: false.
