@@ -55,12 +55,12 @@ Publish(h, definition, isMarked) ==
     /\ IF isMarked THEN beat' = [beat EXCEPT ![h] = stamp'] /\ settled' = settled \ {h}
        ELSE UNCHANGED <<beat, settled>>
 
-Edited(h) ==
+DefinitionEdited(h) ==
     /\ IsUp(h) /\ stored[h] # {} /\ images < MaxImages /\ images' = images + 1
     /\ stored' = [stored EXCEPT ![h] = @ \cup {images'}]
     /\ UNCHANGED <<files, state, beat, settled, backup, published, stamp, wasRestored>>
 
-Scanned(h) ==
+DefinitionScanned(h) ==
     /\ IsUp(h) /\ state' = [state EXCEPT ![h] = "watching"]
     /\ IF stored[h] # Known(h).definition /\ Continues(h) /\ (~IsBehind(h) \/ ~Has("BehindPublishesNothing"))
        THEN Publish(h, stored[h], Has("EditsAreMarked"))
@@ -70,34 +70,35 @@ Scanned(h) ==
 
 (* Recovery starts the catalog's version on another host. The old host keeps its definition for now. *)
 RecoveryMayStart(h) == IsUp(h) /\ ~IsBehind(h) /\ Known(h).stamp > 0
-Moved(h) ==
+VmMoved(h) ==
     /\ RecoveryMayStart(h) /\ Known(h).home # h
     /\ stored' = [stored EXCEPT ![h] = Known(h).definition] /\ Publish(h, Known(h).definition, TRUE)
     /\ UNCHANGED <<state, backup, images, wasRestored>>
 
-Fetched(h, g) ==
+RowsLand(h, g) ==
     /\ IsUp(h) /\ IsUp(g) /\ Known(g).stamp > Known(h).stamp
     /\ files' = [files EXCEPT ![h].known = Known(g)]
     /\ settled' = settled \cup {of \in Hosts : \A any \in Hosts : files'[any].known.stamp >= beat[of]}
     /\ UNCHANGED <<stored, state, beat, backup, published, images, stamp, wasRestored>>
 
-Switched(h) ==
+PowerSwitched(h) ==
     /\ state' = [state EXCEPT ![h] = IF IsUp(h) THEN "off" ELSE "booted"]
     /\ UNCHANGED <<stored, files, beat, settled, backup, published, images, stamp, wasRestored>>
 
-BackedUp ==
+HostBackedUp ==
     /\ ~wasRestored /\ backup' = [stored |-> stored[First], files |-> files[First]]
     /\ UNCHANGED <<stored, files, state, beat, settled, published, images, stamp, wasRestored>>
 
 (* The agent's files go back too, stay as they are, or are lost. *)
-Restored ==
+HostRestored ==
     /\ ~IsUp(First) /\ ~wasRestored /\ wasRestored' = TRUE
     /\ stored' = [stored EXCEPT ![First] = backup.stored]
     /\ \E those \in {backup.files, files[First], NoFiles} : files' = [files EXCEPT ![First] = those]
     /\ UNCHANGED <<state, beat, settled, backup, published, images, stamp>>
 
-Next == BackedUp \/ Restored \/ \E h \in Hosts :
-    Edited(h) \/ Scanned(h) \/ Moved(h) \/ Switched(h) \/ \E g \in Hosts \ {h} : Fetched(h, g)
+Next == HostBackedUp \/ HostRestored \/ \E h \in Hosts :
+    \/ DefinitionEdited(h) \/ DefinitionScanned(h) \/ VmMoved(h) \/ PowerSwitched(h)
+    \/ \E g \in Hosts \ {h} : RowsLand(h, g)
 
 Spec == Init /\ [][Next]_vars
 
