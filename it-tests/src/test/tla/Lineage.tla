@@ -96,9 +96,11 @@ HostRestored ==
     /\ \E those \in {backup.files, files[First], NoFiles} : files' = [files EXCEPT ![First] = those]
     /\ UNCHANGED <<state, beat, settled, backup, published, images, stamp>>
 
-Next == HostBackedUp \/ HostRestored \/ \E h \in Hosts :
-    \/ DefinitionEdited(h) \/ DefinitionScanned(h) \/ VmMoved(h) \/ PowerSwitched(h)
-    \/ \E g \in Hosts \ {h} : RowsLand(h, g)
+Next ==
+    \/ HostBackedUp \/ HostRestored
+    \/ \E h \in Hosts :
+        \/ DefinitionEdited(h) \/ DefinitionScanned(h) \/ VmMoved(h) \/ PowerSwitched(h)
+        \/ \E g \in Hosts \ {h} : RowsLand(h, g)
 
 Spec == Init /\ [][Next]_vars
 

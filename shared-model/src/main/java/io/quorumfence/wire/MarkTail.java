@@ -64,7 +64,8 @@ final class MarkTail {
         }
         List<BeatMarks.Mark> marks = new ArrayList<>();
         UUID last = tail.get(tail.size() - 1);
-        boolean hasSettled = tail.get(tail.size() - 2).equals(inverted(NIL)) && last.getLeastSignificantBits() == SETTLED;
+        boolean hasSettled =
+                tail.get(tail.size() - 2).equals(inverted(NIL)) && last.getLeastSignificantBits() == SETTLED;
         for (int i = FIXED; i < tail.size() - (hasSettled ? 2 : 0); i += 2) {
             UUID version = tail.get(i + 1);
             marks.add(new BeatMarks.Mark(

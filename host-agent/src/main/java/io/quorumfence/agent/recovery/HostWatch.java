@@ -95,8 +95,8 @@ final class HostWatch implements Runnable {
         long askedNs = System.nanoTime();
         events.release();
         while (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNs) < limitMs
-                && !replica.call(core ->
-                        scannedFromNs - askedNs > 0 && core.catalog().isPublished())) {
+                && !replica.call(
+                        core -> scannedFromNs - askedNs > 0 && core.catalog().isPublished())) {
             Thread.sleep(20);
         }
     }

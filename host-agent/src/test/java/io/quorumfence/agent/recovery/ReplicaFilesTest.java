@@ -100,8 +100,8 @@ class ReplicaFilesTest {
     @Test
     void fieldsOfALaterReleaseSurviveAPeersBundleARetryAndARestart() throws Exception {
         run();
-        JsonNode sent = Messages.tree(Messages.toMap(replica.call(core -> core.catalog()
-                .bundle(List.of(VM), null))));
+        JsonNode sent =
+                Messages.tree(Messages.toMap(replica.call(core -> core.catalog().bundle(List.of(VM), null))));
         List<String> levels = List.of("entry", "entry/profile", "entry/machine", "definition", "definition/extras");
         levels.forEach(level -> ((ObjectNode) sent.at("/vms/0/" + level)).put("future", level));
         Bundle bundle = Messages.readResponse(sent, Bundle.class);
@@ -111,7 +111,8 @@ class ReplicaFilesTest {
         new ReplicaFiles(directory, replica).save(0);
 
         Bundle.Vm kept = find(loaded(directory)).orElseThrow();
-        assertThat(kept.entry().edit()).isGreaterThan(bundle.vms().get(0).entry().edit());
+        assertThat(kept.entry().edit())
+                .isGreaterThan(bundle.vms().get(0).entry().edit());
         assertThat(Messages.tree(Messages.toMap(kept)).findValuesAsText("future"))
                 .containsExactlyInAnyOrderElementsOf(levels);
     }

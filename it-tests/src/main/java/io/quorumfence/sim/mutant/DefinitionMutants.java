@@ -76,9 +76,17 @@ final class DefinitionMutants {
                         .shownBy("restored-stopped-files-stay"),
                 agent("backing-files-unread", changes, "needs(all).containsAll(written)", "false")
                         .shownBy("snapshot-before-crash"),
-                agent("hook-trusts-its-note", "RecoveryCore", "incoming ? Optional.empty() :", "true ? Optional.empty() :")
+                agent(
+                                "hook-trusts-its-note",
+                                "RecoveryCore",
+                                "incoming ? Optional.empty() :",
+                                "true ? Optional.empty() :")
                         .shownBy("restored-boots-first-files-are-lost"),
-                agent("doubt-unpublished", "StoredDefinitions", "acts.doubt(vm, stored.name(), verdict.why(), out);", "")
+                agent(
+                                "doubt-unpublished",
+                                "StoredDefinitions",
+                                "acts.doubt(vm, stored.name(), verdict.why(), out);",
+                                "")
                         .shownBy("restored-down-files-go-back"),
                 agent("doubt-outlasts-force", "StoredDefinitions", " && !lineage.reported()", "")
                         .shownBy("restored-down-files-go-back"),

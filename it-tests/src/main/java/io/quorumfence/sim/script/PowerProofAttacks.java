@@ -181,7 +181,8 @@ final class PowerProofAttacks {
             Optional<Rung> rung = stage.claimOn(2).flatMap(Claim::proof).map(Proof::rung);
             stage.must(rung.equals(Optional.of(end)), "SCRIPT", "h2 is proven by " + rung);
             boolean run = stage.await(
-                    25_000, () -> IntStream.of(1, 2).allMatch(vm -> cell.h(1).vms.isRunning(DefaultCell.vmOf(vm))));
+                    25_000,
+                    () -> IntStream.of(1, 2).allMatch(vm -> cell.h(1).vms.isRunning(DefaultCell.vmOf(vm))));
             stage.must(run, "I7", "h2 has ended, and a VM stays down");
             return stage.verdict();
         });

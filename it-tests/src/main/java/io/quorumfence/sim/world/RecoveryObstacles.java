@@ -81,7 +81,8 @@ final class RecoveryObstacles {
     }
 
     private boolean wentBack() {
-        return cell.hosts().stream().anyMatch(host -> recovery.domains(host).wentBack.contains(vm));
+        return cell.hosts().stream()
+                .anyMatch(host -> recovery.domains(host).wentBack.contains(vm));
     }
 
     /** The VM left a disk, and no agent need have seen that before the VM ended. A restore looks the same. */

@@ -33,9 +33,11 @@ public final class SimBackup {
         Map<VmId, VmSpec> before = Map.copyOf(domains.stored);
         domains.stored.clear();
         domains.stored.putAll(stored);
-        domains.stored.keySet().removeIf(vm -> recovery.history
-                .last(vm, change -> change.kind == VmChange.Kind.UNDEFINE)
-                .isPresent());
+        domains.stored
+                .keySet()
+                .removeIf(vm -> recovery.history
+                        .last(vm, change -> change.kind == VmChange.Kind.UNDEFINE)
+                        .isPresent());
         domains.autostart.clear();
         autostart.stream().filter(domains.stored::containsKey).forEach(domains.autostart::add);
         before.forEach((vm, spec) -> {

@@ -139,7 +139,11 @@ public final class SimRecovery {
             VmSpec chosen = spec.orElseGet(
                     () -> images.read(found.matches().get(0).definition().persistent()));
             domains(host).stored.put(vm, chosen);
-            history.add(VmChange.Kind.EDIT, host, chosen, () -> chosen.equals(domains(host).stored.get(vm)));
+            history.add(
+                    VmChange.Kind.EDIT,
+                    host,
+                    chosen,
+                    () -> chosen.equals(domains(host).stored.get(vm)));
             process.core.defined(new VmLookup.Defined(vm, chosen.text()), host.nowNs());
         });
     }

@@ -85,7 +85,8 @@ final class CatalogJson extends JacksonAnnotationIntrospector {
             Record spelled = CatalogCodec.spelled(row);
             out.writeStartObject();
             try {
-                Map<String, String> kept = ((UnknownFields) unknown.getAccessor().invoke(row)).json();
+                Map<String, String> kept =
+                        ((UnknownFields) unknown.getAccessor().invoke(row)).json();
                 for (RecordComponent field : fields) {
                     Object value = field.getAccessor().invoke(spelled);
                     String within = kept.get(field.getName());

@@ -141,7 +141,10 @@ class UnknownFieldsTest {
                 .numbered(1, 99)
                 .described(
                         entry.profile().saved().untied().withCameBackPaused(true),
-                        machine.held(new Machine.Hold("a", "b")).released(true).on(H2).madeOf(List.of(disk)));
+                        machine.held(new Machine.Hold("a", "b"))
+                                .released(true)
+                                .on(H2)
+                                .madeOf(List.of(disk)));
         assertThat(json(edited).findValues("future")).hasSize(6);
 
         VmEntry ended = edited.ended(VmEntry.State.LOST)

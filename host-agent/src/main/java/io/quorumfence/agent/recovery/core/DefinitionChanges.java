@@ -76,8 +76,7 @@ final class DefinitionChanges {
     /** @param parts those of the changed definition, with its backing files, if they are known */
     Origin origin(VmId vm, @Nullable LocalCopy before, Stored stored, Optional<List<Part>> parts) {
         Machine current = catalog.entries().described(vm).map(VmEntry::machine).orElse(null);
-        if (current == null
-                || (before != null && isWatched(vm) && before.isMadeFrom(catalog.currentDigests(vm)))) {
+        if (current == null || (before != null && isWatched(vm) && before.isMadeFrom(catalog.currentDigests(vm)))) {
             return Origin.EDIT;
         }
         // libvirt rewrites the definition when a block job switches to a new image, or back to a backing file.

@@ -155,8 +155,8 @@ public final class DiskGuard {
                 .flatMap(start -> Stream.ofNullable(start.machine()))
                 .flatMap(machine -> machine.disks().stream())
                 .filter(need -> need.startsWith(Part.PATH))
-                .map(need -> new Machine.Leftover(
-                        need.substring(Part.PATH.length()), Machine.Leftover.Kind.WHILE_EMPTY));
+                .map(need ->
+                        new Machine.Leftover(need.substring(Part.PATH.length()), Machine.Leftover.Kind.WHILE_EMPTY));
     }
 
     /** Whether a refusal by {@link #admit} is final. If not, ask again soon: a host may be about to report a stop. */
@@ -170,7 +170,9 @@ public final class DiskGuard {
 
     /** The images of the VM's start that {@link #admit} has let pass. */
     Optional<List<Part>> admittedImages(VmId vm) {
-        return Optional.ofNullable(admitted.get(vm)).map(one -> one.start.machine()).map(Machine::parts);
+        return Optional.ofNullable(admitted.get(vm))
+                .map(one -> one.start.machine())
+                .map(Machine::parts);
     }
 
     /** libvirt has ended the VM's qemu on this host, or has given its start up. */

@@ -175,8 +175,9 @@ public final class HostCatalog {
     Optional<Machine> ownVersion(VmId vm) {
         return catalog.isStopped(vm)
                 ? copies.usable(vm).map(StoredVm.Copy::machine)
-                : catalog.vm(vm).map(VmEntry::machine).filter(machine -> machine.home()
-                        .equals(self));
+                : catalog.vm(vm)
+                        .map(VmEntry::machine)
+                        .filter(machine -> machine.home().equals(self));
     }
 
     /** The digests of the versions that an edit on this host may continue, its own first. */
@@ -323,7 +324,8 @@ public final class HostCatalog {
 
     /** It also follows all that this host has heard of, which orders the runs of two VMs within one version. */
     private long stamp(VmId vm) {
-        long heard = peers.stream().mapToLong(catalog::reached).reduce(Math.max(ownStamp, catalog.reached(self)), Math::max);
+        long heard =
+                peers.stream().mapToLong(catalog::reached).reduce(Math.max(ownStamp, catalog.reached(self)), Math::max);
         return Math.max(Math.max(heard, catalog.newestStamp(vm)), leastStamp()) + STEP;
     }
 

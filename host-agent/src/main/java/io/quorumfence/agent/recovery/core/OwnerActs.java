@@ -184,17 +184,15 @@ final class OwnerActs {
                         catalog.publishEdit(entry.ended(State.STOPPED), null);
                     } else if (machine != null) {
                         catalog.publishEdit(
-                                entry.described(
-                                        entry.profile(),
-                                        machine.held(gone(self))),
-                                known.definition());
+                                entry.described(entry.profile(), machine.held(gone(self))), known.definition());
                     }
                 });
     }
 
     static Machine.Hold gone(HostId from) {
         return new Machine.Hold(
-                Machine.Hold.UNDEFINED, "its definition disappeared from " + from + ", and it may not have been deleted");
+                Machine.Hold.UNDEFINED,
+                "its definition disappeared from " + from + ", and it may not have been deleted");
     }
 
     void operator(RecoveryCalls.Edit edit) {

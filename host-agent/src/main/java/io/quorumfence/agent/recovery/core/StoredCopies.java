@@ -175,9 +175,8 @@ final class StoredCopies {
 
     /** Publishes what has changed about a copy whose definition has not. */
     void update(VmId vm, Copy before, Content content) {
-        LongFunction<Copy> at =
-                revision -> copy(before.run(), before.version(), revision, content, before.supersedes())
-                        .keeping(before);
+        LongFunction<Copy> at = revision -> copy(before.run(), before.version(), revision, content, before.supersedes())
+                .keeping(before);
         if (!at.apply(before.revision()).equals(before)
                 || !definition(vm, before).equals(Optional.ofNullable(content.definition))) {
             merge(new Bundle.Stored(vm, at.apply(stamp(vm)), content.definition));

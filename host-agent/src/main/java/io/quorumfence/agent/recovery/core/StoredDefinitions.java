@@ -227,9 +227,7 @@ final class StoredDefinitions {
         LocalCopy before = copies.get(vm);
         boolean isChosen = isChosen(vm, scan);
         boolean isChanged = before == null ? hasPast : !before.digest().equals(stored.digest());
-        Origin origin = isChanged && !isChosen
-                ? changes.origin(vm, before, stored, partsOf(vm, scan))
-                : Origin.UNKNOWN;
+        Origin origin = isChanged && !isChosen ? changes.origin(vm, before, stored, partsOf(vm, scan)) : Origin.UNKNOWN;
         if (origin == Origin.UNREAD && (catalog.entries().isStopped(vm) || acts.isDown(vm, scan.cell()))) {
             return; // The copy stays as it was, so no start passes over the change, and the next scan tries again.
         }
