@@ -62,7 +62,7 @@ final class DefinitionMutants {
     private static List<Mutant> lineage() {
         String changes = "DefinitionChanges";
         return List.of(
-                agent("behind-host-starts", "DefinitionJudge", "behind(copy.vm())", "Optional.<Verdict>empty()")
+                agent("behind-host-starts", "DefinitionJudge", "behind(copy.vm(), copy.lineageOrNone().base() != null)", "Optional.<Verdict>empty()")
                         .shownBy("old-host-boots-first"),
                 agent("later-report-wins", "DefinitionJudge", ".or(() -> unrelated(copy))", "")
                         .shownBy("restored-stopped-files-go-back"),
@@ -72,8 +72,16 @@ final class DefinitionMutants {
                         .shownBy("edit-unheard"),
                 agent("settled-stamp-ignored", "HostCatalog", "marks.settled() > catalog.reached(host)", "false")
                         .shownBy("restored-boots-first-files-go-back"),
-                agent("every-change-is-an-edit", changes, "if (current == null\n", "if (true\n")
+                agent("every-change-is-an-edit", changes, "isWatched(vm) && (wasCurrent || digests.isEmpty())", "true")
                         .shownBy("restored-stopped-files-stay"),
+                agent("outdated-spare-is-an-edit", changes, "before != null && !wasCurrent &&", "false &&")
+                        .shownBy("spare-changes-while-off"),
+                agent("deleted-vm-stays-deleted", changes, " || digests.isEmpty()", "")
+                        .shownBy("deleted-vm-defined-again"),
+                agent("restore-is-a-pivot", changes, "(isSameBoot && (before == null || hadJob))", "hadJob")
+                        .shownBy("restored-in-commit"),
+                agent("any-peer-ends-the-loss", "HostCatalog", "fetchedFrom.containsAll(peers)", "!fetchedFrom.isEmpty()")
+                        .shownBy("restored-beside-stale-peer"),
                 agent("backing-files-unread", changes, "needs(all).containsAll(written)", "false")
                         .shownBy("snapshot-before-crash"),
                 agent(
@@ -167,7 +175,7 @@ final class DefinitionMutants {
                         .shownBy("recovery-refuses-autostart"),
                 agent("hook-admits-old-definition", "RecoveryCore", "(incoming && isSpare)", "true")
                         .shownBy("recovery-refuses-autostart"),
-                agent("hook-ignores-marks", "DefinitionJudge", "behind(copy.vm())", "Optional.<Verdict>empty()")
+                agent("hook-ignores-marks", "DefinitionJudge", "behind(copy.vm(), copy.lineageOrNone().base() != null)", "Optional.<Verdict>empty()")
                         .shownBy("recovery-refuses-cut-off-host"),
                 agent("own-definition-is-an-edit", "VmStarter", "stored.storing(job.entry, job.definition);", "")
                         .shownBy("recovery-after-broken-start"));

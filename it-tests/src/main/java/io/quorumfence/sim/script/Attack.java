@@ -111,6 +111,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 DefinitionAttacks.all(),
                 InventoryAttacks.all(),
                 LineageAttacks.all(),
+                RestoreAttacks.all(),
                 LastDefinitionAttacks.all());
     }
 

@@ -126,6 +126,16 @@ public final class SimOwners {
         }
     }
 
+    /** Changes the host's definition and keeps its disk, as an edit of the memory or an upgrade of libvirt does. */
+    public VmSpec rewrite(SimHost host, VmSpec old) {
+        VmSpec spec = images.write(old.vm(), old.disk(), true);
+        recovery.domains(host).stored.put(old.vm(), spec);
+        if (host.up) {
+            recovery.domains(host).changed();
+        }
+        return spec;
+    }
+
     /** Defines a VM on a new disk, whatever became of its earlier definitions. */
     public VmSpec define(SimHost host, VmId vm) {
         VmSpec spec = images.write(vm, images.create(SimImages.SHARED), true);

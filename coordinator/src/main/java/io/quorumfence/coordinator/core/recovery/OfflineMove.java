@@ -44,7 +44,7 @@ final class OfflineMove {
         } else if (order.isPresent()) {
             follow(pass, order.get());
         } else if (request.isAnswered(pass)) {
-            request.doubt(pass.catalog)
+            request.doubt(pass)
                     .or(() -> choose(pass, request.copy(pass.catalog).orElseThrow())
                             .map(request::failure))
                     .filter(failure -> request.staysBlocked(failure.detail(), pass.nowNs))

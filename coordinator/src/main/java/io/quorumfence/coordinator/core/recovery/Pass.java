@@ -55,7 +55,7 @@ final class Pass {
     final Map<VmId, RequestedStart> requested = new LinkedHashMap<>();
 
     private final Confirmations confirmations;
-    private final Holds holds;
+    final Holds holds;
 
     Pass(
             RecoverySettings settings,

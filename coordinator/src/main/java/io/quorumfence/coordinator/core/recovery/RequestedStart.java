@@ -122,7 +122,7 @@ final class RequestedStart {
             return;
         }
         copy = request.copy(pass.catalog);
-        Optional<Outcome> doubt = pass.catalog.isStopped(vm) ? request.doubt(pass.catalog) : Optional.empty();
+        Optional<Outcome> doubt = pass.catalog.isStopped(vm) ? request.doubt(pass) : Optional.empty();
         if (doubt.isPresent()) {
             if (request.staysBlocked(doubt.get().detail(), pass.nowNs)) {
                 fail(doubt.get());

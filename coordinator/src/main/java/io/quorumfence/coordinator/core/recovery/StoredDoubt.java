@@ -49,14 +49,17 @@ public record StoredDoubt(String code, String reason, String nextStep) {
     }
 
     public static Optional<StoredDoubt> held(Catalog catalog, VmId vm, StoredVm.Copy copy) {
-        return catalog.hold(vm, copy)
-                .map(hold -> new StoredDoubt(
-                        hold.code(),
-                        "Its definition may be out of date: " + hold.why() + ".",
-                        Remedies.filled(
-                                remedy(hold),
-                                catalog.isBehind(vm).orElse(copy.host()),
-                                List.of(new VmRef(vm.toString(), copy.profile().name())))));
+        return catalog.hold(vm, copy).map(hold -> of(hold, catalog, vm, copy));
+    }
+
+    static StoredDoubt of(Machine.Hold hold, Catalog catalog, VmId vm, StoredVm.Copy copy) {
+        return new StoredDoubt(
+                hold.code(),
+                "Its definition may be out of date: " + hold.why() + ".",
+                Remedies.filled(
+                        remedy(hold),
+                        catalog.isBehind(vm).orElse(copy.host()),
+                        List.of(new VmRef(vm.toString(), copy.profile().name()))));
     }
 
     private static String remedy(Machine.Hold hold) {
@@ -64,7 +67,9 @@ public record StoredDoubt(String code, String reason, String nextStep) {
             case DIFFERS -> CHOICE;
             case Machine.Hold.UNDEFINED ->
                 "If it was deleted, run qf vm forget VM --definition. If not, run qf vm start VM --force.";
-            default -> "Boot HOST. To use the last known definition, which can lose data, run qf vm start VM --force.";
+            default ->
+                "Boot HOST, or define the VM as it last was with qf vm edit VM --force. To use the last known"
+                        + " definition, which can lose data, run qf vm start VM --force.";
         };
     }
 }

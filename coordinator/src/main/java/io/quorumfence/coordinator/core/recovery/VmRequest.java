@@ -101,7 +101,8 @@ public final class VmRequest {
     }
 
     /** Why the stopped VM has no definition to go on with. */
-    Optional<Outcome> doubt(Catalog catalog) {
+    Optional<Outcome> doubt(Pass pass) {
+        Catalog catalog = pass.catalog;
         StoredVm.Copy copy = copy(catalog).orElse(null);
         if (copy == null) {
             return Optional.of(failure(wish.from
@@ -111,6 +112,11 @@ public final class VmRequest {
         return StoredDoubt.differing(wish.vm, catalog.latestCopies(wish.vm))
                 .filter(any -> wish.from.isEmpty())
                 .or(() -> StoredDoubt.held(catalog, wish.vm, copy).filter(any -> !wish.force))
+                // No agent has this copy, so force is of no use.
+                .or(() -> pass.holds
+                        .unshared(StoredVm.entry(wish.vm, copy, VmEntry.State.STOPPED))
+                        .filter(any -> catalog.isBehind(wish.vm).isEmpty())
+                        .map(hold -> StoredDoubt.of(hold, catalog, wish.vm, copy)))
                 .map(doubt -> new Outcome(Optional.empty(), doubt.code(), doubt.reason() + " " + doubt.nextStep()));
     }
 

@@ -76,8 +76,18 @@ final class DefinitionChanges {
     /** @param parts those of the changed definition, with its backing files, if they are known */
     Origin origin(VmId vm, @Nullable LocalCopy before, Stored stored, Optional<List<Part>> parts) {
         Machine current = catalog.entries().described(vm).map(VmEntry::machine).orElse(null);
-        if (current == null || (before != null && isWatched(vm) && before.isMadeFrom(catalog.currentDigests(vm)))) {
+        if (current == null) {
+            return before != null || isWatched(vm) || hasSeenThisBoot ? Origin.EDIT : Origin.UNKNOWN;
+        }
+        List<String> digests = catalog.currentDigests(vm);
+        boolean wasCurrent = before != null
+                && (before.isMadeFrom(digests)
+                        || catalog.entries().vm(vm).filter(before::isEditOf).isPresent());
+        if (isWatched(vm) && (wasCurrent || digests.isEmpty())) {
             return Origin.EDIT;
+        }
+        if (before != null && !wasCurrent && (!isWatched(vm) || keepsStaleDisk(before, stored, current))) {
+            return Origin.UNKNOWN;
         }
         // libvirt rewrites the definition when a block job switches to a new image, or back to a backing file.
         boolean hadJob = current.isHeldFor(Machine.Hold.BLOCK_JOB);
@@ -85,7 +95,8 @@ final class DefinitionChanges {
         if (stored.disks().stream().anyMatch(disk -> !written.contains(disk) && hasLeft(current, disk, hadJob))) {
             return Origin.UNKNOWN;
         }
-        if (isWatched(vm) || (before == null ? hasSeenThisBoot : hadJob)) {
+        boolean isSameBoot = before == null ? hasSeenThisBoot : before.bootId().equals(bootId);
+        if (isWatched(vm) || (isSameBoot && (before == null || hadJob))) {
             return Origin.EDIT;
         }
         // The agent itself may just have defined a transient VM.
@@ -94,12 +105,18 @@ final class DefinitionChanges {
                 : before.lineageOrNone().earlier().contains(stored.digest())) {
             return Origin.UNKNOWN;
         }
-        if (stored.disks().containsAll(written)
-                || (before != null && before.bootId().equals(bootId))) {
+        if (isSameBoot || hadJob || stored.disks().containsAll(written)) {
             return Origin.EDIT;
         }
         return parts.map(all -> needs(all).containsAll(written) ? Origin.EDIT : Origin.UNKNOWN)
                 .orElse(Origin.UNREAD);
+    }
+
+    /** An edit of an outdated definition makes it current only if it corrects the disks. */
+    private static boolean keepsStaleDisk(LocalCopy before, Stored stored, Machine current) {
+        List<String> kept =
+                stored.disks().stream().filter(before.disks()::contains).toList();
+        return KeptDefinitions.hasStaleDisk(kept, before.upkeepOrNone().pending(), current);
     }
 
     /** Whether the VM wrote this image once, and has gone on to another. */
@@ -134,6 +151,10 @@ final class DefinitionChanges {
         }
         List<String> kept = earlier.stream().limit(EARLIER_MAX).toList();
         List<String> current = catalog.currentDigests(vm);
+        boolean isOwners = isChosen || (isChanged ? isEdit : old.base() != null);
+        if (current.isEmpty() && !isOwners) {
+            return new Lineage(null, kept, false);
+        }
         if (current.isEmpty() || current.contains(stored.digest())) {
             return new Lineage(stored.digest(), kept, false);
         }

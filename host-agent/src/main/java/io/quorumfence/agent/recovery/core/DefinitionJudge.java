@@ -35,6 +35,11 @@ final class DefinitionJudge {
         boolean is(Finding other) {
             return finding == other;
         }
+
+        /** A contested definition is published beside the other, so that an operator can choose between them. */
+        boolean allowsPublication() {
+            return is(Finding.CURRENT) || is(Finding.CONTESTED);
+        }
     }
 
     private final HostId self;
@@ -52,7 +57,7 @@ final class DefinitionJudge {
         if (copy.runsIn(bootId)) {
             return Verdict.CURRENT;
         }
-        return behind(copy.vm())
+        return behind(copy.vm(), copy.lineageOrNone().base() != null)
                 .or(() -> outdated(copy).map(why -> new Verdict(Finding.OUTDATED, why)))
                 .or(() -> unrelated(copy))
                 .or(() -> contested(copy))
@@ -60,8 +65,8 @@ final class DefinitionJudge {
     }
 
     /** Whether this host lacks a change of the VM, so that nothing that it has stored may replace the catalog's. */
-    Optional<Verdict> behind(VmId vm) {
-        return catalog.missedFrom(vm)
+    Optional<Verdict> behind(VmId vm, boolean isSeenNew) {
+        return catalog.missedFrom(vm, isSeenNew)
                 .map(host -> new Verdict(
                         Finding.BEHIND,
                         host.equals(self)

@@ -16,9 +16,11 @@ import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmOrigin;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -49,7 +51,11 @@ public final class HostCatalog {
     /** The stamp of this host's newest change, as far as this process has made it or has read it in an old beat. */
     private long ownStamp;
 
-    private boolean hasFetched;
+    /** The peers whose catalogs this process has fetched. */
+    private final Set<HostId> fetchedFrom = new HashSet<>();
+
+    /** The VMs that this process has changed while it lacked earlier changes of this host. */
+    private final Set<VmId> changedSinceLoss = new HashSet<>();
 
     HostCatalog(HostId self, List<HostId> peers) {
         this.self = self;
@@ -129,11 +135,15 @@ public final class HostCatalog {
                 .toList();
     }
 
+    void fetched(HostId peer, Catalog.Changes changes) {
+        fetchedFrom.add(peer);
+        fetched(changes);
+    }
+
     /** This host has all entries of that feed, and so everything that the peer had. */
     public void fetched(Catalog.Changes changes) {
         Optional.ofNullable(changes.sync()).ifPresent(sync -> {
             catalog.merge(sync);
-            hasFetched = true;
             advance();
             // Both this host and the peer have these changes, and at most one of the two made them.
             List<Catalog.Spread> spread = sync.reached().stream()
@@ -156,17 +166,32 @@ public final class HostCatalog {
         }
     }
 
-    /** A host that has lost changes of its own must not say that it has them all, until a peer has sent its catalog. */
+    private boolean hasLostChanges() {
+        return catalog.omitted(self) > catalog.reached(self);
+    }
+
+    /**
+     * A host that has lost changes of its own must not say that it has them all while a peer may still send them. It
+     * gives that up when its beats can no longer name its new changes, or it would publish its VMs again without end.
+     */
     private void advance() {
-        if (ownStamp > 0 && (hasFetched || catalog.omitted(self) <= catalog.reached(self))) {
+        if (ownStamp > 0 && (!hasLostChanges() || hasHeardAll() || changedSinceLoss.size() > MARKS_MAX)) {
             catalog.merge(new Sync(List.of(), List.of(new Progress(self, ownStamp)), List.of()));
         }
     }
 
-    /** See {@link Catalog#isBehind}. A VM that neither this host nor the peer that it has heard knows is a new one. */
-    Optional<HostId> missedFrom(VmId vm) {
+    private boolean hasHeardAll() {
+        return fetchedFrom.containsAll(peers);
+    }
+
+    /**
+     * See {@link Catalog#isBehind}. A VM that the catalog does not know is a new one if no peer knows it either.
+     *
+     * @param isSeenNew this host has seen its owner define it
+     */
+    Optional<HostId> missedFrom(VmId vm, boolean isSeenNew) {
         return catalog.isBehind(vm)
-                .filter(host -> !hasFetched
+                .filter(host -> !(isSeenNew || hasHeardAll())
                         || catalog.latestChange(vm).isPresent()
                         || catalog.described(vm).isPresent());
     }
@@ -210,7 +235,7 @@ public final class HostCatalog {
             return BeatMarks.NONE;
         }
         // The next beat replaces the one that has told this host of its loss.
-        long lost = catalog.omitted(self) > catalog.reached(self) ? catalog.omitted(self) : 0;
+        long lost = hasLostChanges() ? catalog.omitted(self) : 0;
         long settled = Math.max(Math.max(confirmed, catalog.settled(self)), lost);
         if (isPublished()) {
             return new BeatMarks(List.of(), 0, settled);
@@ -351,6 +376,9 @@ public final class HostCatalog {
     private void announce(Change change) {
         catalog.merge(new Sync(List.of(change), List.of(), List.of()));
         ownStamp = Math.max(ownStamp, change.stamp());
+        if (hasLostChanges()) {
+            changedSinceLoss.add(change.vm());
+        }
         advance();
     }
 

@@ -140,7 +140,7 @@ public final class Inquiries {
     Optional<Copy> find(VmId vm, Source source) {
         boolean hasUnpublishedEdit = copies.own(vm)
                 .filter(StoredCopies::isInLibvirt)
-                .filter(own -> !isStoredHere(vm, own) && !local.verdict(vm).is(DefinitionJudge.Finding.UNRELATED))
+                .filter(own -> !isStoredHere(vm, own) && local.verdict(vm).allowsPublication())
                 .isPresent();
         return entries.usableCopies(vm).stream()
                 .filter(copy -> open.containsKey(source.inquiry()) && !hasUnpublishedEdit)

@@ -129,7 +129,7 @@ public final class RecoveryCore {
 
     /** This host has all entries of the peer's feed. */
     public void fetched(HostId peer, Catalog.Changes changes) {
-        catalog.fetched(changes);
+        catalog.fetched(peer, changes);
         disks.fetched(peer, changes);
     }
 

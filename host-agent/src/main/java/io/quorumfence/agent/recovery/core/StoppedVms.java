@@ -1,7 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.core.DefinitionJudge.Finding;
-import io.quorumfence.agent.recovery.core.DefinitionJudge.Verdict;
 import io.quorumfence.agent.recovery.core.StoredCopies.Content;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Definition.Extras;
@@ -92,9 +91,7 @@ final class StoppedVms {
     /** A definition that the VM's last run has passed over counts only if it equals the latest one. */
     private boolean counts(VmId vm, Stored stored) {
         VmEntry entry = entries.vm(vm).orElse(null);
-        Verdict verdict = local.verdict(vm);
-        // A contested definition is published beside the other, so that an operator can choose between them.
-        if (!local.hasNoted(vm, stored) || !(verdict.is(Finding.CURRENT) || verdict.is(Finding.CONTESTED))) {
+        if (!local.hasNoted(vm, stored) || !local.verdict(vm).allowsPublication()) {
             return false;
         }
         if (entry == null

@@ -11,9 +11,11 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.State;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +34,12 @@ final class StoredDefinitions {
 
     /** An operator has stored this definition with {@code qf}. No scan would notice one that is unchanged. */
     private record Choice(String digest, long atNs) {}
+
+    /** What a scan's work on a stopped VM depends on. */
+    private record Inputs(Stored stored, @Nullable LocalCopy copy, Optional<VmEntry> entry, StoredVm row) {}
+
+    /** The inputs with which a scan last found nothing to do. A host may have a thousand stopped VMs. */
+    private final Map<VmId, Inputs> atRest = new HashMap<>();
 
     private final Map<VmId, Choice> choices = new TreeMap<>();
     private final HostId self;
@@ -99,7 +107,7 @@ final class StoredDefinitions {
 
     /** Current if this host knows of no definition, unless it is behind. */
     Verdict verdict(VmId vm) {
-        return find(vm).map(judge::of).or(() -> judge.behind(vm)).orElse(Verdict.CURRENT);
+        return find(vm).map(judge::of).or(() -> judge.behind(vm, false)).orElse(Verdict.CURRENT);
     }
 
     private boolean isCurrent(LocalCopy copy) {
@@ -174,6 +182,7 @@ final class StoredDefinitions {
         choices.values().removeIf(choice -> scan.begunNs() - choice.atNs > CHOICE_NS);
         choices.keySet().removeIf(scan.active()::containsKey);
         changes.scanBegins(scan);
+        atRest.keySet().retainAll(scan.stored().keySet());
         List<LocalCopy> before = all();
         for (LocalCopy copy : before) {
             VmId vm = copy.vm();
@@ -226,6 +235,11 @@ final class StoredDefinitions {
     private void inactive(Scan scan, VmId vm, Stored stored, @Nullable State end, List<HostAction> out) {
         LocalCopy before = copies.get(vm);
         boolean isChosen = isChosen(vm, scan);
+        Inputs inputs = new Inputs(
+                stored, before, catalog.entries().vm(vm), catalog.entries().stored(vm));
+        if (!isChosen && end == null && changes.isWatched(vm) && inputs.equals(atRest.get(vm))) {
+            return;
+        }
         boolean isChanged = before == null ? hasPast : !before.digest().equals(stored.digest());
         Origin origin = isChanged && !isChosen ? changes.origin(vm, before, stored, partsOf(vm, scan)) : Origin.UNKNOWN;
         if (origin == Origin.UNREAD && (catalog.entries().isStopped(vm) || acts.isDown(vm, scan.cell()))) {
@@ -245,6 +259,9 @@ final class StoredDefinitions {
         }
         note(copy);
         Verdict verdict = judge.of(copy);
+        if (verdict.is(Finding.CURRENT) && copy.equals(before) && catalog.entries().isStopped(vm)) {
+            atRest.put(vm, inputs);
+        }
         if (scan.cell().ignores(vm) || (isChosen && catalog.entries().isStopped(vm))) {
             return;
         }
