@@ -3,7 +3,6 @@ package io.quorumfence.law;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.lab.ground.Checkout;
-import io.quorumfence.lab.ground.Command;
 import io.quorumfence.testkit.Extended;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -13,34 +12,31 @@ import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiField;
+import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program that was compiled against a release links against this build. */
 @Extended
 class ReleasedApiTest {
-    private static final List<String> MODULES = List.of("shared-model", "host-agent", "coordinator");
-
     @ParameterizedTest
     @ValueSource(strings = {"dbade882", "6c12e481", "9a985148", "fe2305f0", "3d5ff5e7"})
-    void everyPublicTypeAndMemberIsStillThere(String release) {
-        Checkout checkout = Checkout.find();
-        Path built = checkout.home().resolve("target/released-" + release);
-        Command.of("bash", checkout.scripts().resolve("released.sh"), checkout.home(), built, release, "jars")
-                .within(Duration.ofMinutes(20))
-                .check("cannot build " + release);
+    void everyPublicTypeAndMemberIsStillThere(String release, @TempDir Path directory) throws IOException {
+        Path home = Checkout.find().home();
+        Path released = ReleasedSignatures.jar(home, release, directory);
 
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
-        List<JApiClass> classes = new JarArchiveComparator(options).compare(jars(built), jars(checkout.home()));
+        List<JApiCmpArchive> before = List.of(new JApiCmpArchive(released.toFile(), "1"));
+        List<JApiClass> classes = new JarArchiveComparator(options).compare(before, jars(home));
 
         assertThat(classes).hasSizeGreaterThan(500);
         Set<String> visible = classes.stream()
@@ -58,7 +54,7 @@ class ReleasedApiTest {
     }
 
     private static List<JApiCmpArchive> jars(Path root) {
-        return MODULES.stream()
+        return ReleasedSignatures.MODULES.stream()
                 .map(module -> root.resolve(module + "/target/" + module + ".jar"))
                 .map(jar -> new JApiCmpArchive(jar.toFile(), "1"))
                 .toList();
