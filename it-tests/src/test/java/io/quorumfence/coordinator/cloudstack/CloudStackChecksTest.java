@@ -14,6 +14,7 @@ import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.lab.ground.CellKeys;
 import io.quorumfence.lab.ground.Command;
 import io.quorumfence.sim.cloudstack.TestCloud;
+import io.quorumfence.testkit.Ports;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -52,7 +53,7 @@ class CloudStackChecksTest {
     void start() throws IOException {
         server = new TestCloudServer((vm, host) -> false);
         section = TestCloudServer.section(directory, server.url());
-        String noAgent = "https://127.0.0.1:" + server.port();
+        String noAgent = "https://127.0.0.1:" + Ports.reserve(); // refused at once; a silent port costs a timeout
         cell = JsonObject.of("cell", "c1", "cloudstack", section)
                 .put(
                         "agents",
