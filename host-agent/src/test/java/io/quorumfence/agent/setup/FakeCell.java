@@ -110,6 +110,10 @@ final class FakeCell implements RemoteShell {
     private final Map<String, Loaded> loaded = new HashMap<>();
     private String storageKey = "";
 
+    // By text, because the checks after each script read the same files for every pair of agents.
+    private final Map<String, List<X509Certificate>> parsedCertificates = new HashMap<>();
+    private final Map<String, Settings> parsedSettings = new HashMap<>();
+
     FakeCell(Path directory, String text) throws IOException {
         this(directory, text, "");
     }
@@ -288,16 +292,16 @@ final class FakeCell implements RemoteShell {
     private void requireOneCell(Loaded agent, List<Loaded> all) {
         assertThat(agent.keys).doesNotHaveDuplicates();
         for (Loaded other : all) {
-            assertThat(KeyState.certificates(agent.trusted))
+            assertThat(certificatesIn(agent.trusted))
                     .as("each trusts the others")
                     .extracting(X509Certificate::getSubjectX500Principal)
-                    .contains(KeyState.certificates(other.certificate).get(0).getIssuerX500Principal());
+                    .contains(certificatesIn(other.certificate).get(0).getIssuerX500Principal());
         }
         assertThat(all).allMatch(other -> agent.keys.contains(other.keys.get(0)), "each reads what the others write");
         assertThat(storageKey.isEmpty() || agent.keys.contains(storageKey))
                 .as("it reads the storages")
                 .isTrue();
-        List<Settings> members = Settings.parse(agent.text).orElseThrow().list("members");
+        List<Settings> members = settingsIn(agent.text).list("members");
         assertThat(members.stream().map(CellState::nameOf))
                 .startsWith(record.keySet().toArray(String[]::new));
         assertThat(members)
@@ -305,9 +309,17 @@ final class FakeCell implements RemoteShell {
                 .allMatch(entry -> record.get(CellState.nameOf(entry)) == Standing.REMOVED, "has left the record");
     }
 
+    private List<X509Certificate> certificatesIn(String pem) {
+        return parsedCertificates.computeIfAbsent(pem, KeyState::certificates);
+    }
+
+    private Settings settingsIn(String text) {
+        return parsedSettings.computeIfAbsent(text, key -> Settings.parse(key).orElseThrow());
+    }
+
     private Loaded load(String name) throws IOException {
         String text = Files.readString(file(name, "agent.yaml"));
-        Settings agent = Settings.parse(text).orElseThrow();
+        Settings agent = settingsIn(text);
         List<?> accepted = (List<?>) agent.get(MacKeySteps.ACCEPTED).orElse(List.of());
         List<String> keys = new ArrayList<>();
         for (Object path : Stream.concat(Stream.of(agent.text(MacKeySteps.WRITING)), accepted.stream())
