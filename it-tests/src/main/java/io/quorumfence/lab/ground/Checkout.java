@@ -3,7 +3,6 @@ package io.quorumfence.lab.ground;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
  */
 public record Checkout(Path home, boolean released, boolean packagedJvm) {
     /** Several JVMs start at once on few cores. Vert.x encrypts each TLS key in memory, by default in 10,000 rounds. */
-    private static final List<String> SMALL_JVM = List.of(
+    static final List<String> SMALL_JVM = List.of(
             "-Xmx160m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
@@ -138,8 +137,7 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
     /** The words that start the host agent, or one of its commands. */
     public List<String> agentCommand(String... arguments) {
         List<String> words = new ArrayList<>(agentJvm());
-        words.add("-XX:SharedArchiveFile="
-                + agentClasses().current().orElse(archive())); // nobody minds where there is none
+        agentClasses().current().ifPresent(archive -> words.add("-XX:SharedArchiveFile=" + archive));
         words.add("-Dqf.native=" + hostPrograms());
         words.addAll(List.of("-cp", classPath("host-agent"), "io.quorumfence.agent.app.AgentMain"));
         words.addAll(List.of(arguments));
@@ -157,33 +155,6 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
     /** False in a test that names its own class path. */
     boolean hasJars() {
         return System.getProperty(CLASS_PATH) == null;
-    }
-
-    private Path archive() {
-        return home.resolve("host-agent/target/agent.jsa");
-    }
-
-    /** Makes the archive of classes that each host has from its package (quorumfence-classes.service), once a build. */
-    public void archiveClasses() {
-        Path jar = home.resolve("host-agent/target/host-agent.jar");
-        if (!hasJars()
-                || agentClasses().current().isPresent()
-                || archive().toFile().lastModified() >= jar.toFile().lastModified()) {
-            return;
-        }
-        Path fresh = archive().resolveSibling("agent-" + ProcessHandle.current().pid() + ".jsa");
-        List<String> words = new ArrayList<>(List.of(java()));
-        words.addAll(SMALL_JVM);
-        words.addAll(List.of("-XX:ArchiveClassesAtExit=" + fresh, "-Xlog:disable"));
-        words.addAll(List.of("-cp", classPath("host-agent"), "io.quorumfence.agent.app.AgentMain", "rehearse"));
-        Command.of(words, "--config", home.resolve("conf/agent.yaml"))
-                .within(Duration.ofMinutes(2))
-                .check("cannot archive the agent's classes");
-        try {
-            Files.move(fresh, archive(), StandardCopyOption.REPLACE_EXISTING); // an agent of another lab may start now
-        } catch (IOException e) {
-            throw new LabException("cannot keep the agent's classes: " + e.getMessage(), e);
-        }
     }
 
     /** The words that start a coordinator. */

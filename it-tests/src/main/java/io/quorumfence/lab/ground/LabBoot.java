@@ -44,7 +44,6 @@ public final class LabBoot {
             recordOwner();
             observeFirst();
             CompletableFuture<Void> image = async(this::guestImage);
-            CompletableFuture<Void> classes = async(checkout::archiveClasses);
             blockDevices();
             files.write();
             lab.script("switch-on").check("cannot build the switch");
@@ -56,7 +55,6 @@ public final class LabBoot {
             if (Bmcs.areWanted(plan)) {
                 new Bmcs(lab, boxScript).start();
             }
-            classes.join();
             services.await();
             if (plan.agents()) {
                 together(List.of(() -> formatStorages(lab), () -> awaitLibvirt(lab)));
