@@ -11,9 +11,11 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -77,29 +79,50 @@ public final class ScenarioRunner {
             throw new ScenarioException("no scenario.yaml in or below " + folders);
         }
         String stamp = STAMP.format(LocalDateTime.now(ZoneId.systemDefault()));
-        Queue<Play> left = new ConcurrentLinkedQueue<>();
+        List<Play> plays = new ArrayList<>();
         for (Scenario scenario : chosen) {
             checkout.builtFor(scenario.plan()); // now, because a build would starve the other labs
             for (int n = 1; n <= repeat; n++) {
                 String title = scenario.name() + (repeat > 1 ? " (" + n + " of " + repeat + ")" : "");
                 Path folder = reports.resolve(stamp).resolve(scenario.name() + (repeat > 1 ? "-" + n : ""));
-                left.add(new Play(scenario, n, title, folder));
+                plays.add(new Play(scenario, n, title, folder));
             }
         }
         Queue<Play> secondTries = new ConcurrentLinkedQueue<>();
         Queue<RunResult> results = new ConcurrentLinkedQueue<>();
-        LabBoot.together(Collections.nCopies(jobs, () -> {
-            for (Play next = left.poll(); next != null; next = left.poll()) {
-                RunResult result = play(next, jobs > 1, done);
-                if (again && !result.passed() && !result.violated()) {
-                    secondTries.add(secondTry(next));
-                } else {
-                    results.add(result);
-                }
+        share(plays, jobs, next -> {
+            RunResult result = play(next, jobs > 1, done);
+            if (again && !result.passed() && !result.violated()) {
+                secondTries.add(secondTry(next));
+            } else {
+                results.add(result);
             }
-        }));
+        });
         secondTries.forEach(second -> results.add(play(second, false, done)));
         return results.stream().allMatch(RunResult::passed);
+    }
+
+    /**
+     * Of several labs, one begins with the scenarios that have the most steps and the others with those that have the
+     * fewest. So no long one is left for the end, and the boots are spread over the whole run.
+     */
+    private static void share(List<Play> plays, int jobs, Consumer<Play> player) {
+        List<Play> ordered = new ArrayList<>(plays);
+        if (jobs > 1) {
+            ordered.sort(Comparator.comparingInt(play -> play.scenario.steps().size()));
+        }
+        Deque<Play> left = new ConcurrentLinkedDeque<>(ordered);
+        List<Runnable> labs = new ArrayList<>();
+        for (int lab = 0; lab < jobs; lab++) {
+            boolean takesLongest = lab == 1;
+            labs.add(() -> {
+                Play next;
+                while ((next = takesLongest ? left.pollLast() : left.pollFirst()) != null) {
+                    player.accept(next);
+                }
+            });
+        }
+        LabBoot.together(labs);
     }
 
     private static Play secondTry(Play first) {
