@@ -9,6 +9,7 @@ import io.quorumfence.agent.doctor.Finding;
 import io.quorumfence.agent.doctor.HostReport;
 import io.quorumfence.agent.setup.AgentView.Life;
 import io.quorumfence.config.HookMode;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.Released;
 import io.vertx.core.json.Json;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cell is administered from any host. HostReplacementTest does so on real ones. */
+@Extended
 class AnyHostTest {
     private static final String FILE = hosts(1, 2, 3) + "recovery: {mode: restart}\n";
     private static final String TTL = "coordinator: {permit: {ttl: 3m}}\n";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Two bare boxes, really booted. Skipped where they cannot be: not root, no FUSE, no libvirtd. */
+@Extended
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BoxesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

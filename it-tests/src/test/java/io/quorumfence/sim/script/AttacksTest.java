@@ -2,6 +2,7 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.testkit.Extended;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,7 @@ class AttacksTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("others")
+    @Extended
     void holdsAgainst(String attack, String what) {
         holds(attack);
     }
