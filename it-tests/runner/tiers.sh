@@ -134,7 +134,7 @@ test_ci() {
 }
 
 test_extended() {
-  if phase "build with lint and format checks" maven -T 2 -Dqf.test.tier=extended -DskipTests verify; then
+  if phase "build with lint and format checks" lint_build; then
     phase "extended tests" run_tier extended || true
     if [ -z "$QF_NO_LAB" ]; then
       phase "lab scenarios" run_scenarios extended "$root/it-tests/scenarios" --jobs "$side_by_side" || true
@@ -145,20 +145,32 @@ test_extended() {
   finish
 }
 
+# The formatter needs no classes, so it takes the core that is free while only one module can be compiled.
+lint_build() {
+  local beside=() options=(-T 2 -Dqf.test.tier=extended -DskipTests)
+  if [ "$side_by_side" != 1 ]; then
+    beside=(--fail-at-end spotless:check)
+    options+=(-Dspotless.check.skip)
+  fi
+  maven "${options[@]}" verify
+}
+
 # run_tier TIER
-# The simulator's tests only compute, and only they repay the optimising compiler. So they share one JVM, which has a
-# low priority and takes the processor time that the other tests leave while they wait.
+# Tests that only compute have no deadlines. So they run in a Maven of their own, which has a low priority and takes the
+# processor time that the other tests leave while they wait. It also keeps them from delaying the later modules.
 run_tier() {
-  local simulator beside=()
+  local computing beside=()
   if [ "$side_by_side" = 1 ]; then
     run_classes "$1"
     return
   fi
-  simulator=$(printf '%s,' io/quorumfence/sim/{,campaign/,script/,table/,world/}'*Test')CoreStateLawTest
-  beside=(-Dquick "-Dqf.test.tier=$1" "${concurrent[@]}" -Dtest.jvms=1 -DtempDir=surefire-simulator -Dtest="$simulator"
-    "${built_tests[@]}")
+  computing=$(printf '%s,' io/quorumfence/{sim/{,campaign/,script/,table/,world/},record/{,sim/},wire/}'*Test' \
+    {CoreComponents,CoreState,Layers,Manual,PureCore,Sizes}LawTest)
+  computing=${computing%,}
+  beside=(--fail-never -Dquick "-Dqf.test.tier=$1" "${concurrent[@]}" -Dtest.jvms=1 -DtempDir=surefire-computing
+    -Dtest="$computing" "${built_tests[@]}")
   # shellcheck disable=SC2016 # a property of the POM
-  run_classes "$1" '-DargLine.jvm=${argLine.brief}' -Dtest="*Test,*Properties,!${simulator//,/,!}"
+  run_classes "$1" '-DargLine.jvm=${argLine.brief}' -Dtest="*Test,*Properties,!${computing//,/,!}"
 }
 
 # run_classes TIER [OPTION...]

@@ -288,6 +288,19 @@ class LauncherTest {
     }
 
     @Test
+    void onTwoCoresTheFormattersOwnMavenFailsTheRun() {
+        checkout.tool("nproc", "echo 2");
+        checkout.tool("mvn", "[[ $* = *spotless:check* ]] && r=FAILURE; echo \"[INFO] BUILD ${r:-SUCCESS}\"");
+
+        Run run = checkout.qf("test", "--extended");
+
+        assumeTrue(
+                checkout.callsOf("mvn").stream().anyMatch(call -> call.contains("[-Dspotless.check.skip]")),
+                "skipped: this machine has less than 6 GiB of memory");
+        assertThat(run.out()).anyMatch(line -> line.startsWith("build with lint and format checks: FAILED"));
+    }
+
+    @Test
     void anErrorOfMavenItselfIsShownWithoutItsGeneralAdvice() {
         String cause = "[ERROR] Failed to execute goal on project p: Could not resolve dependencies -> [Help 1]";
         checkout.set("TESTS_SAY", cause + "\n[ERROR] -> [Help 1]\n[ERROR] [Help 1] a link\n[INFO] BUILD FAILURE");
