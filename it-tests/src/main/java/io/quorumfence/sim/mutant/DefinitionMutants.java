@@ -62,7 +62,11 @@ final class DefinitionMutants {
     private static List<Mutant> lineage() {
         String changes = "DefinitionChanges";
         return List.of(
-                agent("behind-host-starts", "DefinitionJudge", "behind(copy.vm(), copy.lineageOrNone().base() != null)", "Optional.<Verdict>empty()")
+                agent(
+                                "behind-host-starts",
+                                "DefinitionJudge",
+                                "behind(copy.vm(), copy.lineageOrNone().base() != null)",
+                                "Optional.<Verdict>empty()")
                         .shownBy("old-host-boots-first"),
                 agent("later-report-wins", "DefinitionJudge", ".or(() -> unrelated(copy))", "")
                         .shownBy("restored-stopped-files-go-back"),
@@ -80,7 +84,11 @@ final class DefinitionMutants {
                         .shownBy("deleted-vm-defined-again"),
                 agent("restore-is-a-pivot", changes, "(isSameBoot && (before == null || hadJob))", "hadJob")
                         .shownBy("restored-in-commit"),
-                agent("any-peer-ends-the-loss", "HostCatalog", "fetchedFrom.containsAll(peers)", "!fetchedFrom.isEmpty()")
+                agent(
+                                "any-peer-ends-the-loss",
+                                "HostCatalog",
+                                "fetchedFrom.containsAll(peers)",
+                                "!fetchedFrom.isEmpty()")
                         .shownBy("restored-beside-stale-peer"),
                 agent("backing-files-unread", changes, "needs(all).containsAll(written)", "false")
                         .shownBy("snapshot-before-crash"),
@@ -175,7 +183,11 @@ final class DefinitionMutants {
                         .shownBy("recovery-refuses-autostart"),
                 agent("hook-admits-old-definition", "RecoveryCore", "(incoming && isSpare)", "true")
                         .shownBy("recovery-refuses-autostart"),
-                agent("hook-ignores-marks", "DefinitionJudge", "behind(copy.vm(), copy.lineageOrNone().base() != null)", "Optional.<Verdict>empty()")
+                agent(
+                                "hook-ignores-marks",
+                                "DefinitionJudge",
+                                "behind(copy.vm(), copy.lineageOrNone().base() != null)",
+                                "Optional.<Verdict>empty()")
                         .shownBy("recovery-refuses-cut-off-host"),
                 agent("own-definition-is-an-edit", "VmStarter", "stored.storing(job.entry, job.definition);", "")
                         .shownBy("recovery-after-broken-start"));

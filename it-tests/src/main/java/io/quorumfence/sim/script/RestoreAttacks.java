@@ -38,7 +38,10 @@ final class RestoreAttacks {
         return Stream.concat(
                         Stream.of(OwnFiles.values()).flatMap(RestoreAttacks::restores),
                         Stream.of(
-                                attack("restored-beside-stale-peer", "it lacks the changes too", RestoreAttacks::stalePeer),
+                                attack(
+                                        "restored-beside-stale-peer",
+                                        "it lacks the changes too",
+                                        RestoreAttacks::stalePeer),
                                 attack("restored-in-commit", "to the base image", RestoreAttacks::duringCommit),
                                 attack("change-lost-for-good", "only a coordinator heard", RestoreAttacks::lostForGood),
                                 attack("edit-lost-for-good", "of a stopped VM", RestoreAttacks::lostEdit),

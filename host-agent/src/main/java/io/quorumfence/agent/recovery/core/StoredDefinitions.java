@@ -259,7 +259,9 @@ final class StoredDefinitions {
         }
         note(copy);
         Verdict verdict = judge.of(copy);
-        if (verdict.is(Finding.CURRENT) && copy.equals(before) && catalog.entries().isStopped(vm)) {
+        if (verdict.is(Finding.CURRENT)
+                && copy.equals(before)
+                && catalog.entries().isStopped(vm)) {
             atRest.put(vm, inputs);
         }
         if (scan.cell().ignores(vm) || (isChosen && catalog.entries().isStopped(vm))) {

@@ -354,6 +354,7 @@ class PowerFencerTest {
             assertThat(fencer.lookWhereDue()).isEmpty();
             fencer.look(new LookAtPower(HOST, 1));
             assertThat(fencer.lookWhereDue()).containsExactly(HOST);
+            Await.until("both calls have left the directory", () -> seen.size() >= 2);
         }
     }
 
