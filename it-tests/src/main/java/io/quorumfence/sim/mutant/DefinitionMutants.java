@@ -8,6 +8,8 @@ final class DefinitionMutants {
     private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
     private static final String MODEL = "shared-model/src/main/java/io/quorumfence/model/recovery/";
     private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
+    private static final Mutant.Edit EVERY_CHANGE_IS_AN_EDIT = new Mutant.Edit(
+            AGENT, "DefinitionChanges.java", "isWatched(vm) && (wasCurrent || digests.isEmpty())", "true");
 
     private DefinitionMutants() {}
 
@@ -190,6 +192,8 @@ final class DefinitionMutants {
                                 "Optional.<Verdict>empty()")
                         .shownBy("recovery-refuses-cut-off-host"),
                 agent("own-definition-is-an-edit", "VmStarter", "stored.storing(job.entry, job.definition);", "")
+                        .coveredBecause("a change that does not follow the catalog's version is no edit")
+                        .and(EVERY_CHANGE_IS_AN_EDIT)
                         .shownBy("recovery-after-broken-start"));
     }
 
@@ -209,6 +213,8 @@ final class DefinitionMutants {
                 agent("edit-on-source-removed", file, "copy.upkeepOrNone().unique()", "false")
                         .shownBy("recovery-keeps-edit-on-source"),
                 agent("own-update-is-an-edit", file, "!followed.isEmpty()", "false")
+                        .coveredBecause("a change that does not follow the catalog's version is no edit")
+                        .and(EVERY_CHANGE_IS_AN_EDIT)
                         .shownBy("recovery-after-late-update"),
                 agent("outdated-last-definition-removed", "StoredDefinitions", "|| cell.hookEnforces()", "")
                         .shownBy("recovery-refuses-last-definition"));

@@ -17,6 +17,8 @@ import java.util.SplittableRandom;
 final class AbsenceDraw {
     private static final long SALT = 0x18da_0ce0_0000_0001L;
     private static final long SECOND_NS = 1_000 * SimCell.MILLI;
+    /** Until a simulated host that shuts down is off. */
+    private static final long SHUTDOWN_NS = 5 * SECOND_NS;
 
     private final SplittableRandom random;
     private final int hosts;
@@ -42,8 +44,9 @@ final class AbsenceDraw {
         next(Kind.VM_STOPS, 0, 0, 0);
         int leaves = faults.size();
         next(Kind.HOST_SHUT_DOWN, 0, 0, 1);
+        atNs += SHUTDOWN_NS;
         next(Kind.STOPPED_VMS_STARTED, 0, 0, 0);
-        atNs += 10 * SECOND_NS;
+        atNs += 3 * SECOND_NS;
         for (int host = 1; host < hosts; host++) {
             change(host);
         }
@@ -79,7 +82,7 @@ final class AbsenceDraw {
         }
         Fault gone = faults.get(leaves);
         faults.set(leaves, new Fault(gone.kind(), gone.atNs(), atNs - gone.atNs() + 1, 0, gone.other()));
-        atNs += random.nextLong(20 * SECOND_NS);
+        atNs += SHUTDOWN_NS + random.nextLong(12 * SECOND_NS);
         next(Kind.STORED_START, 0, 0, 0);
         next(Kind.STOPPED_VMS_STARTED, SECOND_NS, 0, 0);
     }

@@ -105,7 +105,11 @@ final class DefinitionWatch {
         boolean isPersistent = history.last(vm, DefinitionWatch::isRun)
                 .map(run -> run.spec.persistent())
                 .orElse(true);
+        // The catalog still has the newer definition that a restore has taken from another host.
+        boolean isRestoredAway = cell.hosts().stream()
+                .anyMatch(host -> host != on && recovery.domains(host).wentBack.contains(vm));
         if (isPersistent
+                && !isRestoredAway
                 && !isStored
                 && history.last(vm, change -> change.kind == Kind.UNDEFINE).isEmpty()) {
             cell.oracle.broken("DEFINITION", "recovery removes " + spec + " from " + on.id + ", its last definition");
