@@ -129,13 +129,6 @@ class ModelTest {
                 arguments("InventoryTwoHosts", Set.of("OnlyItsBasis"), "NoEditIsLost"),
                 arguments("InventoryTwoHosts", Set.of("OnlySeenUndefine"), "NoEditIsLost"),
                 arguments("InventoryTwoHosts", Set.of("KeepsSuperseded"), "NoneReturns"),
-                arguments("LineageTwoHosts", Set.of("MadeFromTheLast"), "NoOutdatedStart"),
-                arguments("LineageTwoHosts", Set.of("UnwatchedChangeKeepsDisks"), "NoOutdatedStart"),
-                arguments("LineageTwoHosts", Set.of("HookHeedsMarks"), "NoOutdatedStart"),
-                arguments("LineageTwoHosts", Set.of("EditsAreMarked"), "NoOutdatedStart"),
-                arguments("LineageTwoHosts", Set.of("SettledStamp"), "NoOutdatedStart"),
-                arguments("LineageTwoHosts", Set.of("OwnBeat"), "NoOutdatedStart"),
-                arguments("LineageTwoHosts", Set.of("BehindPublishesNothing"), "NobodyOverrules"),
                 arguments("PermitTwoHosts", Set.of("ClaimedMayNotClaim"), "NoMutualFence"),
                 arguments("PermitTwoHosts", Set.of("BootBarrier"), "NoStaleKill"),
                 arguments("RegisterOneStorage", Set.of("CarriesDecided"), "Agreement"),
@@ -156,6 +149,17 @@ class ModelTest {
                 arguments("StandInTwoLiberties", Set.of("SequenceJumps"), "TermsAreHeld"),
                 arguments("StandInOneHost", Set.of("LatchSilences"), "LatchedIsSilent"),
                 arguments("CountsThreeHosts", Set.of("GoneUntilItJoins"), "RenewedBeforeLastSeen"));
+    }
+
+    static Stream<Arguments> rulesOfDefinitions() {
+        return Stream.of(
+                arguments("LineageTwoHosts", Set.of("MadeFromTheLast"), "NoOutdatedStart"),
+                arguments("LineageTwoHosts", Set.of("UnwatchedChangeKeepsDisks"), "NoOutdatedStart"),
+                arguments("LineageTwoHosts", Set.of("HookHeedsMarks"), "NoOutdatedStart"),
+                arguments("LineageTwoHosts", Set.of("EditsAreMarked"), "NoOutdatedStart"),
+                arguments("LineageTwoHosts", Set.of("SettledStamp"), "NoOutdatedStart"),
+                arguments("LineageTwoHosts", Set.of("OwnBeat"), "NoOutdatedStart"),
+                arguments("LineageTwoHosts", Set.of("BehindPublishesNothing"), "NobodyOverrules"));
     }
 
     static Stream<Arguments> rulesThatTakeLonger() {
@@ -330,7 +334,7 @@ class ModelTest {
     }
 
     @ParameterizedTest
-    @MethodSource("rules")
+    @MethodSource({"rules", "rulesOfDefinitions"})
     @Nightly
     void withoutTheRuleItIsViolated(String configuration, Set<String> rules, String property) throws Exception {
         Tlc.Verdict verdict = Tlc.checkWithout(configuration, rules, property);

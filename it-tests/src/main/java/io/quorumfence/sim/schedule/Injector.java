@@ -128,6 +128,12 @@ public final class Injector {
             case LATENCY_FOR_ALL ->
                 cell.hosts().forEach(any -> cell.faults.latency(any.index, fault.other() * SimCell.MILLI));
             case CLOCK_RATE -> host.changeRate(fault.other() * host.config.rhoPpm());
+            default -> strikeUnderRecovery(host, fault);
+        }
+    }
+
+    private void strikeUnderRecovery(SimHost host, Fault fault) {
+        switch (fault.kind()) {
             case SNAPSHOT, BLOCK_JOB, VM_EDITED, VM_DELETED, VM_CRASHES, STORED_START ->
                 OwnerDraw.happen(cell, Objects.requireNonNull(cell.recovery).owners, host, fault);
             case STOPPED_VMS_STARTED, HOST_BACKED_UP -> AbsenceDraw.happen(cell, host, fault);

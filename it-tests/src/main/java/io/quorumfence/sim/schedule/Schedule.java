@@ -120,8 +120,7 @@ public record Schedule(
         SplittableRandom random = new SplittableRandom(seed);
         boolean any = wish.story() == Story.ANY;
         ExtraPlan extra = new ExtraPlan(seed);
-        int drawn = hosts(random);
-        int hosts = wish.hosts() > 0 ? wish.hosts() : any ? extra.hosts(drawn) : drawn;
+        int hosts = hosts(random, wish, extra);
         int storages = storages(random, wish);
         int planes = random.nextInt(3) == 0 ? 2 : 1;
         Deadlines deadlines = wish.profile().map(Profile::deadlines).orElseGet(() -> deadlines(random, any));
@@ -176,6 +175,11 @@ public record Schedule(
                 shortOutages,
                 failover.recovers,
                 false);
+    }
+
+    private static int hosts(SplittableRandom random, Wish wish, ExtraPlan extra) {
+        int drawn = hosts(random);
+        return wish.hosts() > 0 ? wish.hosts() : wish.story() == Story.ANY ? extra.hosts(drawn) : drawn;
     }
 
     public Schedule with(List<Fault> fewer) {

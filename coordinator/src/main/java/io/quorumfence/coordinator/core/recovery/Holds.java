@@ -47,7 +47,6 @@ final class Holds {
 
     String wayOut(Machine.Hold hold, VmEntry entry) {
         String remedy = switch (hold.code()) {
-            case StoredDoubt.DIFFERS -> StoredDoubt.CHOICE;
             case Machine.Hold.OVERLAY -> RecoveryRefusal.NEWER_OVERLAY.remedy();
             case Machine.Hold.UNDEFINED ->
                 "If it was deleted, run qf vm forget VM. If not, run qf vm retry VM --force.";
@@ -56,7 +55,7 @@ final class Holds {
                         + " known definition, which can lose data, run qf vm retry VM --force.";
         };
         return Remedies.filled(
-                remedy,
+                RecoveryRefusal.DEFINITIONS_DIFFER.is(hold.code()) ? StoredDoubt.CHOICE : remedy,
                 catalog.isBehind(entry.vm()).orElse(entry.home()),
                 List.of(new VmRef(entry.vm().toString(), entry.profile().name())));
     }

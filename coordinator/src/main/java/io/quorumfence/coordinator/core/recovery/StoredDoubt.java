@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.Remedies;
 import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.StoredVm;
@@ -13,8 +14,6 @@ import java.util.Optional;
 
 /** Why an operator has to decide which definition of a stopped VM counts. Reason and next step are sentences. */
 public record StoredDoubt(String code, String reason, String nextStep) {
-    static final String DIFFERS = "definitions-differ";
-
     /** For a host whose libvirt has another definition than the catalog. */
     static final String CHOICE = "To choose the catalog's, run qf vm define VM --force on HOST. To choose the other,"
             + " add its file in /etc/libvirt/qemu to that command.";
@@ -33,7 +32,7 @@ public record StoredDoubt(String code, String reason, String nextStep) {
                         other.machine().disks()))
                 .max(Comparator.comparingInt(String::length));
         return Optional.of(new StoredDoubt(
-                DIFFERS,
+                RecoveryRefusal.DEFINITIONS_DIFFER.code(),
                 Phrases.list(latest.stream()
                                 .map(copy -> copy.host().value())
                                 .sorted()
@@ -63,8 +62,10 @@ public record StoredDoubt(String code, String reason, String nextStep) {
     }
 
     private static String remedy(Machine.Hold hold) {
+        if (RecoveryRefusal.DEFINITIONS_DIFFER.is(hold.code())) {
+            return CHOICE;
+        }
         return switch (hold.code()) {
-            case DIFFERS -> CHOICE;
             case Machine.Hold.UNDEFINED ->
                 "If it was deleted, run qf vm forget VM --definition. If not, run qf vm start VM --force.";
             default ->

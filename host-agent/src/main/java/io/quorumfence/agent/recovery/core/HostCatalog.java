@@ -118,8 +118,10 @@ public final class HostCatalog {
     /** Takes what needs no definition from a peer's feed. Returns the VMs to fetch before {@link #fetched}. */
     public List<VmId> fed(HostId peer, Catalog.Changes changes) {
         confirmations.note(peer, changes);
+        // A restored host that had the stop of its own VM without its copy would publish its old definition as that.
         changes.vms().stream()
-                .filter(entry -> entry.state() == VmEntry.State.STOPPED)
+                .filter(entry ->
+                        entry.state() == VmEntry.State.STOPPED && !entry.home().equals(self))
                 .forEach(entry -> merge(entry, null));
         changes.storedVms()
                 .forEach(row ->

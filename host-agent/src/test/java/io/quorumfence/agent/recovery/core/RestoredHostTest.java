@@ -1,0 +1,83 @@
+package io.quorumfence.agent.recovery.core;
+
+import static io.quorumfence.agent.recovery.core.CoreHost.H1;
+import static io.quorumfence.agent.recovery.core.CoreHost.H2;
+import static io.quorumfence.agent.recovery.core.CoreHost.VM;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.StoredVm;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** h1 has come back without its catalog and with an old definition, and fetches the catalog from h2 in steps. */
+class RestoredHostTest {
+    private final CoreHost before = CoreHost.runningTheVm();
+    private final CoreHost peer = new CoreHost(H2);
+    private final CoreHost restored = new CoreHost(H1);
+
+    @BeforeEach
+    void theVmStopsOnItsNewDisk() {
+        before.definition = new Definition("<new/>", "<new/>", false, Definition.Extras.NONE);
+        before.storedDisks = List.of("path /new");
+        before.parts = List.of(Part.of("path /new", Part.Use.DISK));
+        before.scan();
+        before.end(Hypervisor.End.STOPPED, false, false);
+        fetch(peer, before, feed(peer, before));
+        restored.core.catalog().heard(H1, before.core.catalog().marks());
+    }
+
+    private List<VmId> feed(CoreHost to, CoreHost from) {
+        return to.core.catalog().fed(from == peer ? H2 : H1, changes(from));
+    }
+
+    private static Catalog.Changes changes(CoreHost of) {
+        return of.core.catalog().entries().since(0);
+    }
+
+    private void fetch(CoreHost to, CoreHost from, List<VmId> vms) {
+        to.core.catalog().merge(from.core.catalog().bundle(vms, null));
+        to.core.fetched(from == peer ? H2 : H1, changes(from));
+    }
+
+    private void scanOldDefinition() {
+        Hypervisor.Description old = new Hypervisor.Description(
+                new Definition("<old/>", "<old/>", false, Definition.Extras.NONE),
+                VmProfile.plain("v1", 128),
+                List.of(Part.of("path /old", Part.Use.DISK)),
+                "<old/>",
+                "");
+        restored.core.scanned(
+                new Scan(
+                        ++restored.nowNs,
+                        restored.cell(),
+                        Map.of(),
+                        Map.of(VM, new Hypervisor.Stored("v1", "<old/>", List.of("path /old"), false)),
+                        Map.of(VM, new Scan.Described(old, Map.of(), List.of())),
+                        Map.of()),
+                restored.nowNs);
+    }
+
+    @Test
+    void aScanBetweenThePeersFeedAndItsDefinitionsOverrulesNothing() {
+        scanOldDefinition();
+        List<VmId> lacking = feed(restored, peer);
+        scanOldDefinition();
+        assertThat(restored.core.startRefusal(VM, restored.cell())).isPresent();
+
+        fetch(restored, peer, lacking);
+        scanOldDefinition();
+
+        assertThat(restored.core.catalog().entries().latestCopies(VM))
+                .extracting(StoredVm.Copy::digest, copy -> copy.machine().isHeldFor("definitions-differ"))
+                .containsExactly(tuple("<new/>", true));
+    }
+}
