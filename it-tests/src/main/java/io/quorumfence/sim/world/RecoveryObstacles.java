@@ -33,8 +33,11 @@ final class RecoveryObstacles {
         if (shown.startsWith("blocked no-definition") || shown.equals(SimRecovery.NOT_LISTED)) {
             return when(isStartUnpublished(shown), Limit.CATALOG_BEHIND);
         }
-        if (shown.startsWith("held definitions-differ") || shown.startsWith("held definition-gone")) {
-            return when(wentBack() || hasChangedUnwatched(), Limit.CHAIN_IN_DOUBT);
+        if (shown.startsWith("held definitions-differ")) {
+            return when(namesRestoredHost(shown) || hasChangedUnwatched(), Limit.CHAIN_IN_DOUBT);
+        }
+        if (shown.startsWith("held definition-gone")) {
+            return when(namesRestoredHost(shown), Limit.CHAIN_IN_DOUBT);
         }
         if (shown.startsWith("held block-job")) {
             return when(recent.stream().anyMatch(this::isOpenJob), Limit.CHAIN_IN_DOUBT);
@@ -80,8 +83,10 @@ final class RecoveryObstacles {
                         || recovery.domains(change.host).stored(vm).isEmpty());
     }
 
-    private boolean wentBack() {
+    /** The restore of one host excuses no doubt about the definition on another. */
+    private boolean namesRestoredHost(String shown) {
         return cell.hosts().stream()
+                .filter(host -> shown.matches(".* (on|from) " + host.id + "\\b.*"))
                 .anyMatch(host -> recovery.domains(host).wentBack.contains(vm));
     }
 
