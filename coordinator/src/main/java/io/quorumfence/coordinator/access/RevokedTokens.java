@@ -1,12 +1,11 @@
 package io.quorumfence.coordinator.access;
 
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.yaml.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,14 +59,7 @@ public final class RevokedTokens {
         }
         List<String> now = all();
         try {
-            Path part = Files.write(
-                    Path.of(file + ".new"),
-                    now,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.SYNC);
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.replace(file, String.join("\n", now) + "\n");
             saved = now.size();
             isFailing = false;
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.access;
 
 import io.quorumfence.config.TokenLists;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +11,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -192,24 +192,19 @@ public final class TokenFile {
     }
 
     private static void replace(Path file, List<String> lines) throws IOException {
-        Path next = Files.createTempFile(file.getParent(), ".tokens", null);
+        // The coordinator runs as another user, and the hashes reveal nothing.
+        boolean exists = Files.exists(file);
+        String mode = exists ? PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) : DurableFiles.READABLE;
+        Path next = Path.of(file + ".new");
         try {
-            Files.write(next, lines, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-            PosixFileAttributeView view = Files.getFileAttributeView(next, PosixFileAttributeView.class);
-            if (Files.exists(file)) {
+            DurableFiles.write(next, String.join("\n", lines) + "\n", mode);
+            if (exists) {
                 PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
+                PosixFileAttributeView view = Files.getFileAttributeView(next, PosixFileAttributeView.class);
                 view.setOwner(old.owner());
                 view.setGroup(old.group());
-                view.setPermissions(old.permissions());
-            } else {
-                // The coordinator runs as another user, and the hashes reveal nothing.
-                view.setPermissions(PosixFilePermissions.fromString("rw-r--r--"));
             }
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-            // Otherwise a power loss could bring a revoked token back.
-            try (FileChannel directory = FileChannel.open(file.getParent())) {
-                directory.force(true);
-            }
+            DurableFiles.rename(next, file);
         } finally {
             Files.deleteIfExists(next);
         }

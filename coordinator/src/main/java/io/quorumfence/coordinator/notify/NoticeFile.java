@@ -6,17 +6,16 @@ import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.render.ApiReader;
 import io.quorumfence.coordinator.view.Notice;
 import io.quorumfence.coordinator.view.Notifications.Sender;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.json.JsonObject;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,11 +73,7 @@ final class NoticeFile {
     }
 
     private Path write(Sender report) throws IOException {
-        Path part = Path.of(path + ".new");
-        try (FileOutputStream out = new FileOutputStream(part.toFile())) {
-            out.write(ApiJson.text(report).getBytes(StandardCharsets.UTF_8));
-            out.getFD().sync();
-        }
-        return Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(path, ApiJson.text(report));
+        return path;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.journal;
 
+import io.quorumfence.file.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +31,7 @@ final class JournalWriter implements AutoCloseable {
      * @return how many torn bytes were cut off
      */
     long open() throws IOException {
-        JournalFiles.makeDirectory(spec.directory());
+        DurableFiles.privateDirectory(spec.directory());
         JournalFile.Opening opening = JournalFile.newest(spec.directory());
         chain = opening.chain();
         file = opening.file().orElse(null);

@@ -1,14 +1,13 @@
 package io.quorumfence.agent.setup;
 
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.wire.CellCertificate;
 import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
@@ -95,10 +94,10 @@ public final class CellKeyFiles {
 
     private void makeAuthority(String name) throws IOException, GeneralSecurityException, OperatorCreationException {
         KeyPair authority = keyPair();
-        replace(cell.resolve("ca.key"), pem(authority.getPrivate()), "rw-------");
+        DurableFiles.replace(cell.resolve("ca.key"), pem(authority.getPrivate()), "rw-------");
         X509Certificate own = certificate(
                 new X500Principal(name), "", List.of(), authority.getPublic(), authority.getPrivate(), Instant.now());
-        replace(cell.resolve("ca.pem"), pem(own), "rw-r--r--");
+        DurableFiles.replace(cell.resolve("ca.pem"), pem(own), "rw-r--r--");
     }
 
     static void createPrivate(Path folder) throws IOException {
@@ -117,7 +116,7 @@ public final class CellKeyFiles {
     void makeMacKey(String name) throws IOException {
         byte[] mac = new byte[32];
         random.nextBytes(mac);
-        replace(cell.resolve(name), HexFormat.of().formatHex(mac) + "\n", "rw-------");
+        DurableFiles.replace(cell.resolve(name), HexFormat.of().formatHex(mac) + "\n", "rw-------");
     }
 
     /** With the same name and key, so that it stays the issuer of all certificates. Further authorities stay. */
@@ -138,7 +137,7 @@ public final class CellKeyFiles {
         for (X509Certificate further : old.subList(1, old.size())) {
             text.append(pem(further));
         }
-        replace(file, text.toString(), "rw-r--r--");
+        DurableFiles.replace(file, text.toString(), "rw-r--r--");
     }
 
     /** The folder of one machine, whole or not at all. Its certificate also names the given IP addresses. */
@@ -172,7 +171,7 @@ public final class CellKeyFiles {
                 Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
         }
-        Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(fresh, directory.resolve(name));
     }
 
     /** A folder with a certificate that agents only let read, and no other key. Keeps one that exists. */
@@ -199,7 +198,7 @@ public final class CellKeyFiles {
         secret(fresh.resolve("client.key"), pem(own.getPrivate()));
         open(fresh.resolve("client.pem"), pem(certificate));
         open(fresh.resolve("ca.pem"), SmallFile.text(keys.cell.resolve("ca.pem")));
-        Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(fresh, folder);
     }
 
     PrivateKey authorityKey() throws IOException, GeneralSecurityException {
@@ -281,23 +280,11 @@ public final class CellKeyFiles {
     }
 
     private static void open(Path file, String text) throws IOException {
-        Files.writeString(file, text);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-    }
-
-    /** Whole or not at all, and on the disk before any host gets it. */
-    static void replace(Path file, String text, String mode) throws IOException {
-        Path part = Files.createTempFile(file.toAbsolutePath().getParent(), ".key", null);
-        Files.writeString(part, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        Files.setPosixFilePermissions(part, PosixFilePermissions.fromString(mode));
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-            directory.force(true);
-        }
+        DurableFiles.write(file, text, DurableFiles.READABLE);
     }
 
     static void secret(Path file, String text) throws IOException {
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(file, text);
+        Files.writeString(file, text, StandardOpenOption.SYNC);
     }
 }

@@ -1,12 +1,12 @@
 package io.quorumfence.agent.setup;
 
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.wire.Sha256;
 import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.util.Comparator;
 import java.util.List;
@@ -107,19 +107,19 @@ public record CellKeys(Path directory) {
         // Without its certificate the directory signs for no host, so an interruption leaves no mixture in use.
         Files.deleteIfExists(shared("ca.pem"));
         for (Map.Entry<String, String> file : kept.entrySet()) {
-            CellKeyFiles.replace(shared(file.getKey()), file.getValue(), "rw-------");
+            DurableFiles.replace(shared(file.getKey()), file.getValue(), "rw-------");
         }
         change("make an authority", CellKeyFiles::makeSuccessor);
     }
 
     void adopt(FencingKey key) throws IOException {
-        CellKeyFiles.replace(shared("ssh.key"), key.secret(), "rw-------");
-        CellKeyFiles.replace(shared("ssh.key.pub"), key.publicLine(), "rw-r--r--");
+        DurableFiles.replace(shared("ssh.key"), key.secret(), "rw-------");
+        DurableFiles.replace(shared("ssh.key.pub"), key.publicLine(), "rw-r--r--");
         try (Stream<Path> folders = Files.list(directory)) {
             for (Path folder : folders.filter(one -> Files.exists(one.resolve(SshKeySteps.AUTHORIZED)))
                     .toList()) {
-                CellKeyFiles.replace(folder.resolve("ssh.key"), key.secret(), "rw-------");
-                CellKeyFiles.replace(
+                DurableFiles.replace(folder.resolve("ssh.key"), key.secret(), "rw-------");
+                DurableFiles.replace(
                         folder.resolve(SshKeySteps.AUTHORIZED), FencingKey.OPTIONS + key.publicLine(), "rw-r--r--");
             }
         }
@@ -144,11 +144,11 @@ public record CellKeys(Path directory) {
         try (Stream<Path> folders = Files.list(directory)) {
             for (Path copy : folders.map(folder -> folder.resolve("mac.key")).toList()) {
                 if (Files.exists(copy) && !copy.equals(shared("mac.key"))) {
-                    CellKeyFiles.replace(copy, key, "rw-------");
+                    DurableFiles.replace(copy, key, "rw-------");
                 }
             }
         }
-        Files.move(shared(NEXT_MAC_KEY), shared("mac.key"), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(shared(NEXT_MAC_KEY), shared("mac.key"));
     }
 
     private interface Change {

@@ -3,17 +3,16 @@ package io.quorumfence.agent.effect.alert;
 import io.quorumfence.agent.effect.alert.AlertLedger.Key;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.StatusMessage.Alert;
 import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.json.JsonObject;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -100,11 +99,8 @@ public final class RaisedAlertsFile {
             return;
         }
         saved = now;
-        Path part = Path.of(file + ".new");
-        try (FileOutputStream out = new FileOutputStream(part.toFile())) {
-            out.write(new JsonObject(Messages.toMap(now)).toBuffer().getBytes());
-            out.getFD().sync();
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        try {
+            DurableFiles.replace(file, new JsonObject(Messages.toMap(now)).encode());
         } catch (IOException e) {
             LOG.warn("Cannot save the raised alerts for the next start: {}", Causes.ofFile(file, e));
         }

@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.AgedClaim;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.Incarnation;
@@ -13,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -59,13 +59,12 @@ public final class AgedClaimsFile {
     public void store(List<AgedClaim> claims) {
         List<String> lines = claims.stream()
                 .map(claim -> claim.token() + " " + claim.life().counter() + " "
-                        + claim.life().bootId())
+                        + claim.life().bootId() + "\n")
                 .toList();
         lane.execute(() -> {
             try {
                 Files.createDirectories(file.toAbsolutePath().getParent());
-                Path fresh = Files.write(file.resolveSibling(NAME + ".new"), lines);
-                Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.replace(file, String.join("", lines));
             } catch (IOException e) {
                 LOG.warn("cannot write {}: {}; old fence claims count again after a restart", file, Causes.of(e));
             }

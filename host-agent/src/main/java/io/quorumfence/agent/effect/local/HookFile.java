@@ -1,17 +1,14 @@
 package io.quorumfence.agent.effect.local;
 
 import io.quorumfence.config.Hook;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,7 +26,7 @@ record HookFile(Path file, Path run, Hook hook) {
                 + run.resolve(HookServer.SOCKET) + "\nrun=" + run + "\ndeadline-ms="
                 + hook.deadline().toMillis() + "\n";
         if (!holds(text)) {
-            write(text);
+            DurableFiles.replace(file, text);
         }
     }
 
@@ -45,20 +42,5 @@ record HookFile(Path file, Path run, Hook hook) {
         } catch (NoSuchFileException e) {
             return false;
         }
-    }
-
-    /** Whole or not at all, and on the disk: a boot begins with it. */
-    private void write(String text) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(fresh);
-        Files.createFile(fresh, PosixFilePermissions.asFileAttribute(OWNERS));
-        try (var channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -1,5 +1,7 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.file.DurableFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -12,7 +14,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.LongSupplier;
 
 /**
@@ -70,16 +71,14 @@ final class KeeperPage {
         page.putLong(MAGIC, MAGIC_VALUE).putLong(LAYOUT, LAYOUT_VALUE).putLong(EXPIRY_NS, Long.MAX_VALUE);
         Path fresh = file.resolveSibling(
                 file.getFileName() + "." + ProcessHandle.current().pid() + ".new");
-        Files.deleteIfExists(fresh);
-        Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try {
-            Files.write(fresh, page.array());
+            DurableFiles.write(fresh, new ByteArrayInputStream(page.array()), DurableFiles.PRIVATE);
             Files.createLink(file, fresh);
         } catch (FileAlreadyExistsException e) {
             // A keeper was quicker. Its page serves as well.
             return;
         } finally {
-            Files.delete(fresh);
+            Files.deleteIfExists(fresh);
         }
     }
 

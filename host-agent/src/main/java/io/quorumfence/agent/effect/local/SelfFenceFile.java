@@ -2,20 +2,17 @@ package io.quorumfence.agent.effect.local;
 
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.SelfFenceMemory;
 import io.quorumfence.model.command.LocalCommand.StoreMemory;
 import io.quorumfence.model.observation.EffectObservation.MemoryStored;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
@@ -71,7 +68,7 @@ public final class SelfFenceFile implements AutoCloseable {
                 found = read(tmpfs);
             } else {
                 found = lane.submit(() -> read(disk)).get(patience.toMillis(), TimeUnit.MILLISECONDS);
-                write(tmpfs, found.map(SelfFenceFile::text).orElse(NONE), false);
+                DurableFiles.replace(tmpfs, found.map(SelfFenceFile::text).orElse(NONE));
             }
             armedOnDisk = found.filter(
                             memory -> memory.armed() && memory.bootId().equals(bootId))
@@ -105,36 +102,16 @@ public final class SelfFenceFile implements AutoCloseable {
     private boolean isStored(SelfFenceMemory memory) {
         try {
             SelfFenceMemory known = armedOnDisk ? memory : memory.withArmed(memory.bootId(), false);
-            write(tmpfs, text(known), false);
+            DurableFiles.replace(tmpfs, text(known));
             Files.createDirectories(disk.toAbsolutePath().getParent());
             armedOnDisk &= memory.armed(); // a write that fails may have landed
-            write(disk, text(memory), true);
+            DurableFiles.replace(disk, text(memory));
             armedOnDisk = memory.armed();
-            write(tmpfs, text(memory), false);
+            DurableFiles.replace(tmpfs, text(memory));
             return true;
         } catch (IOException e) {
             LOG.error("{} not written: {}", disk, Causes.of(e));
             return false;
-        }
-    }
-
-    private static void write(Path file, String content, boolean flush) throws IOException {
-        Path fresh = file.resolveSibling(NAME + ".new");
-        try (FileChannel channel = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer text = ByteBuffer.wrap(content.getBytes(StandardCharsets.US_ASCII));
-            while (text.hasRemaining()) {
-                channel.write(text);
-            }
-            if (flush) {
-                channel.force(true);
-            }
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        if (flush) {
-            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-                directory.force(true); // the name, too, has to survive the reset
-            }
         }
     }
 

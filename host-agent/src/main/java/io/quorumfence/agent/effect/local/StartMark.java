@@ -1,10 +1,10 @@
 package io.quorumfence.agent.effect.local;
 
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
@@ -27,9 +27,9 @@ public final class StartMark {
         }
         try {
             // Not "agent.new": that is the stand-in's tripwire for agents that take no lock.
-            Path fresh = run.resolve(NAME + ".next");
-            Files.writeString(fresh, "pid=" + ProcessHandle.current().pid() + "\n");
-            Files.move(fresh, run.resolve(NAME), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            String text = "pid=" + ProcessHandle.current().pid() + "\n";
+            Path fresh = DurableFiles.write(run.resolve(NAME + ".next"), text, DurableFiles.READABLE);
+            DurableFiles.rename(fresh, run.resolve(NAME));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of("cannot write the agent's start marker to " + run + " (" + Causes.of(e)

@@ -4,13 +4,12 @@ import com.sun.jna.LastErrorException;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
+import io.quorumfence.file.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /**
@@ -41,8 +40,7 @@ final class TmpfsFiles {
      * @throws IOException one clear line, when it cannot be had or is not on a tmpfs
      */
     static TmpfsFiles in(Path directory) throws IOException {
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        DurableFiles.privateDirectory(directory);
         if (!livesInMemory(directory)) {
             throw new IOException("run: " + directory
                     + " is not on a tmpfs; its contents must vanish at a reboot and never wait for a disk");
@@ -71,10 +69,7 @@ final class TmpfsFiles {
      */
     void write(String name, String text) throws IOException {
         Path fresh = path(name.replace('/', '.') + ".new");
-        Files.deleteIfExists(fresh);
-        Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(fresh, text, StandardCharsets.UTF_8);
-        Files.move(fresh, path(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.rename(DurableFiles.write(fresh, text, DurableFiles.PRIVATE), path(name));
     }
 
     /** The text of a file, or empty when there is no such file; anything else that goes wrong is an error. */

@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.power;
 
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.DeviceMemory;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.EffectObservation.DeviceMemoryLoaded;
@@ -9,12 +10,10 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.Sha256;
 import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -109,22 +108,11 @@ public final class DeviceMemoryFile {
         }
     }
 
-    /** The file is needed most after a blackout, so its contents and its name are forced to the disk. */
     private void write(DeviceMemory memory) throws IOException {
-        List<String> lines = Stream.concat(
-                        memory.trusted().stream().map(host -> line(host, TRUSTED)),
-                        memory.distrusted().stream().map(host -> line(host, DISTRUSTED)))
-                .toList();
-        Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
-        Path fresh = Files.write(file.resolveSibling(NAME + ".new"), lines);
-        force(fresh);
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        force(directory);
-    }
-
-    private static void force(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
-        }
+        Stream<String> lines = Stream.concat(
+                memory.trusted().stream().map(host -> line(host, TRUSTED)),
+                memory.distrusted().stream().map(host -> line(host, DISTRUSTED)));
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        DurableFiles.replace(file, lines.map(line -> line + "\n").collect(Collectors.joining()));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -54,7 +54,7 @@ record Backups(Path root, Path spare) {
             return same.get();
         }
         String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString().replace(":", "");
-        Path directory = PrivateFiles.directory(root.resolve(vm + "-" + time));
+        Path directory = DurableFiles.privateDirectory(root.resolve(vm + "-" + time));
         try {
             PrivateFiles.write(directory.resolve("definition.xml"), definition.getBytes(StandardCharsets.UTF_8));
             if (extras.autostart()) {
@@ -62,8 +62,8 @@ record Backups(Path root, Path spare) {
             }
             write(directory, "snapshot", extras.snapshots());
             write(directory, "checkpoint", extras.checkpoints());
-            PrivateFiles.force(directory);
-            PrivateFiles.force(root);
+            DurableFiles.force(directory);
+            DurableFiles.force(root);
         } catch (IOException e) {
             discard(directory);
             throw e;
@@ -95,9 +95,9 @@ record Backups(Path root, Path spare) {
     static void takeSavedImage(String name, Path directory) throws IOException {
         Path image = SAVED_IMAGES.resolve(name + ".save");
         try {
-            Files.move(image, directory.resolve("memory.save"), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(image, directory.resolve("memory.save"));
         } catch (AtomicMoveNotSupportedException e) {
-            Files.move(image, Path.of(image + "." + directory.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(image, Path.of(image + "." + directory.getFileName()));
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
+import io.quorumfence.file.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -39,14 +40,14 @@ final class FirmwareInstall {
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
             Path fresh = Path.of(file + ".new");
             try (InputStream content = seal.open(sealed)) {
-                PrivateFiles.write(fresh, content);
+                DurableFiles.write(fresh, content, DurableFiles.PRIVATE);
             }
             Files.setOwner(fresh, Files.getOwner(directory));
             if (exists) {
                 Files.move(file, Path.of(file + REPLACED), StandardCopyOption.ATOMIC_MOVE);
             }
             (exists ? replaced : added).add(file);
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(fresh, file);
         }
     }
 
@@ -55,7 +56,7 @@ final class FirmwareInstall {
             Files.deleteIfExists(file);
         }
         for (Path file : replaced) {
-            Files.move(Path.of(file + REPLACED), file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(Path.of(file + REPLACED), file);
         }
     }
 }
