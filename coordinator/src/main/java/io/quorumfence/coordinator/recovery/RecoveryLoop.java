@@ -316,10 +316,13 @@ public final class RecoveryLoop implements GateListener {
                     asks.stream().map(RecoveryCommand.AskGate::question).toList(),
                     0);
         }
-        outlooks = planner.outlooks().stream().map(this::named).toList();
-        risks = Risks.of(planner.survives(), outlooks);
-        metrics.update(outlooks, risks);
-        logChanges();
+        List<VmOutlook> now = planner.outlooks().stream().map(this::named).toList();
+        if (!now.equals(outlooks) || planner.survives() != risks.survives()) {
+            outlooks = now;
+            risks = Risks.of(planner.survives(), outlooks);
+            metrics.update(outlooks, risks);
+            logChanges();
+        }
     }
 
     private VmOutlook named(VmOutlook vm) {

@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.FailoverOutlook;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
+import io.quorumfence.coordinator.core.Inputs;
 import io.quorumfence.coordinator.core.VmRefs;
 import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
@@ -69,6 +70,9 @@ public final class CellConditions {
     private final PlannedWork planned = new PlannedWork();
     private final TwoWriters writers = new TwoWriters();
     private final List<Supplier<List<Alert>>> included = new ArrayList<>();
+    private final Inputs inputs = new Inputs();
+    private Inputs.Stamp derived = Inputs.Stamp.NONE;
+    private Map<VmId, VmCondition> vms = Map.of();
 
     public CellConditions() {
         this(TimeUnit.NANOSECONDS::toMillis);
@@ -167,16 +171,14 @@ public final class CellConditions {
                 && ((recovery.isEmpty() && followed.isEmpty()) || !CellAlerts.repeatsRecovery(alert.code()));
         tracker.open(view, host -> isDrained(host, recovery));
         VmReasons reasons = new VmReasons(view, recovery);
-        Map<VmId, VmCondition> vms = new VmConditions(
-                        view,
-                        recovery,
-                        inCloud,
-                        names,
-                        reasons,
-                        raised.stream().filter(isShown).toList())
-                .all(tracker.vmsByHost());
-        tracker.close(view, vms);
-        runs.next(view, catalog, vms);
+        List<Alert> shown = raised.stream().filter(isShown).toList();
+        inputs.observe(List.of(VmConditions.inputs(view, recovery), inCloud, shown, tracker.all().size()), view.nowNs());
+        if (!inputs.isCurrent(derived) || !tracker.all().isEmpty()) {
+            derived = inputs.stamp();
+            vms = new VmConditions(view, recovery, inCloud, names, reasons, shown).all(tracker.vmsByHost());
+            tracker.close(view, vms);
+            runs.next(view, catalog, vms);
+        }
         raised.addAll(planned.overdue(view, tracker.all(), catalog, nowMs));
         recovery.flatMap(PlannedVms::ruleAlert).ifPresent(raised::add);
         stall.next(view, tracker.all(), raised, nowMs);

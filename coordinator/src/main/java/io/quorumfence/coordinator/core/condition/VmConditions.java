@@ -10,6 +10,7 @@ import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.view.Alert;
@@ -105,6 +106,22 @@ final class VmConditions {
                 .filter(permit -> permit.stage() != PermitStage.ENDED)
                 .filter(permit -> !view.assessment(permit.destination()).state().hasFailed())
                 .forEach(permit -> permitted.put(permit.vm(), permit.destination()));
+    }
+
+    /** What the states depend on. While a host is not up or a VM migrates, that is the whole view. */
+    static List<?> inputs(CellView view, Optional<Planner> recovery) {
+        List<VmOutlook> outlooks = recovery.map(Planner::outlooks).orElse(List.of());
+        boolean isCalm = view.assessments().stream()
+                        .allMatch(host -> !host.belongs() || (host.state() == HostState.UP && host.answers()))
+                && outlooks.stream().noneMatch(vm -> vm.phase() == VmOutlook.Phase.MIGRATING);
+        return List.of(
+                isCalm ? Optional.empty() : view,
+                view.record(),
+                view.assessments().stream()
+                        .map(host -> host.own().map(AgentStatus::own))
+                        .toList(),
+                outlooks,
+                recovery.map(planner -> List.of(planner.catalog().sequence(), planner.isCurrent())));
     }
 
     static boolean restarts(Planner planner) {

@@ -127,6 +127,25 @@ public record CellFacts(
         return new CellFacts(left, List.of(), newestPermit, ignored, storageLatencyMs, removed, onHold, returning);
     }
 
+    /** The latency differs in each status, and counts only from this limit on. */
+    CellFacts withoutLatencyBelow(long limitMs) {
+        return new CellFacts(
+                new LinkedHashMap<>(hosts),
+                List.copyOf(permits),
+                newestPermit,
+                Set.copyOf(ignored),
+                storageLatencyMs < limitMs ? 0 : storageLatencyMs,
+                Set.copyOf(removed),
+                onHold,
+                returning);
+    }
+
+    boolean isCalm(RecoverySettings settings) {
+        return storageLatencyMs < settings.slowStorage().toMillis()
+                && permits.stream().noneMatch(permit -> permit.stage() == PermitStage.GRANTED)
+                && hosts.values().stream().allMatch(host -> host.lostDisks().isEmpty());
+    }
+
     /** Whether the VM is down, or its host is suspected. */
     public boolean mayBeDown(VmEntry entry) {
         return isDown(entry) || host(entry.at().host()).health() == Health.SUSPECTED;

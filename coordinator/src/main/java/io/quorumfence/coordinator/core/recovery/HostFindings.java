@@ -4,7 +4,9 @@ import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.GuestCpu;
+import io.quorumfence.model.recovery.HostUsage;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.StopCalls;
@@ -13,19 +15,26 @@ import io.quorumfence.model.recovery.VmFailure.Kind;
 import io.quorumfence.model.recovery.VolumeFact;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** One host's report, ready to be compared with a VM's parts. Where either side is of an older release, names count. */
 final class HostFindings {
+    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MEMORY_STEPS = 64;
+
     final RecoveryCalls.Capacity capacity;
     final HostVitals vitals;
     final Map<VmId, StopCalls.Asked> stopping = new HashMap<>();
     private final HostId host;
+    private final RecoveryCalls.Cursor cursor;
+    private final long heardNs;
     private final Set<Capability> supported;
     private final Set<String> missing;
     private final Map<String, RecoveryCalls.Finding> flaws = new HashMap<>();
@@ -33,8 +42,10 @@ final class HostFindings {
     /** Spares making the key of each sound part. */
     private final Set<String> flawedNeeds = new HashSet<>();
 
-    HostFindings(HostId host, RecoveryCalls.Report report) {
+    HostFindings(HostId host, RecoveryCalls.Report report, long heardNs) {
         this.host = host;
+        this.heardNs = heardNs;
+        cursor = report.feed().next();
         capacity = report.capacity();
         supported = report.supported();
         Optional.ofNullable(report.stops())
@@ -48,6 +59,30 @@ final class HostFindings {
                 .map(RecoveryCalls.Survey::obstacles)
                 .ifPresent(all -> all.forEach(found -> obstacles.put(found.vm(), found.why())));
         flaws.keySet().forEach(key -> flawedNeeds.add(Part.needOf(key)));
+    }
+
+    boolean isOld(long nowNs) {
+        return nowNs - heardNs > REPORT_NS;
+    }
+
+    /** The report without the measurements that differ in each one. Free memory counts in coarse steps. */
+    List<?> essence() {
+        return List.of(
+                host,
+                cursor,
+                supported,
+                stopping,
+                capacity.trouble(),
+                capacity.totalMiB(),
+                capacity.availableMiB() * MEMORY_STEPS / Math.max(1, capacity.totalMiB()),
+                capacity.missing(),
+                capacity.migrations(),
+                Optional.ofNullable(capacity.survey())
+                        .map(survey -> survey.with(MigrationReport.EMPTY).with(new HostUsage(0, 0, List.of()))));
+    }
+
+    boolean isCalm() {
+        return capacity.trouble().isEmpty() && vitals.isUntroubled() && shutdown().isEmpty();
     }
 
     boolean takesDirect() {

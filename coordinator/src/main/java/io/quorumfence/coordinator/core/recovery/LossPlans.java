@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.coordinator.core.Inputs;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -18,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Keeps planning the loss of each host, a few hosts in each step, to name the VMs that would not come back. */
+/** Plans the loss of each host after a change, a few hosts in each step, to name the VMs that would not come back. */
 final class LossPlans {
     private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int HOSTS_PER_STEP = 4;
@@ -40,18 +41,24 @@ final class LossPlans {
      * @param found those that this plan found
      * @param survives how many hosts may fail before one of this host's VMs has none left
      */
-    private record Plan(long atNs, Map<VmId, String> risks, Set<VmId> found, int survives) {
+    private record Plan(Inputs.Stamp stamp, Map<VmId, String> risks, Set<VmId> found, int survives) {
         boolean isConfirmed() {
             return risks.size() == found.size();
         }
     }
 
+    private final Inputs inputs;
     private final Map<HostId, Plan> plans = new TreeMap<>();
     private final Map<VmId, Long> unpublishedSinceNs = new HashMap<>();
     private int memorySurvives = Integer.MAX_VALUE;
-    private long memoryNs = Long.MIN_VALUE;
+    private Inputs.Stamp memoryStamp = Inputs.Stamp.NONE;
     private long nextPlansNs = Long.MIN_VALUE;
     private boolean hasUnpublished;
+    private List<HostId> living = List.of();
+
+    LossPlans(Inputs inputs) {
+        this.inputs = inputs;
+    }
 
     /** Where the VMs of a host would go, in start order. The pass assumes that the host is lost. */
     static List<VmOutlook> plan(Pass pass, HostId lost) {
@@ -73,7 +80,7 @@ final class LossPlans {
     }
 
     void step(Pass now, Function<CellFacts, Pass> passes) {
-        List<HostId> living = now.facts.hosts().keySet().stream()
+        living = now.facts.hosts().keySet().stream()
                 .filter(host -> now.facts.host(host).health() != CellFacts.Health.GONE)
                 .toList();
         plans.keySet().retainAll(living);
@@ -81,17 +88,27 @@ final class LossPlans {
             nextPlansNs = now.nowNs + PAUSE_NS;
             int affordable = ENTRIES_PER_STEP / Math.max(1, now.catalog.wanted().size());
             living.stream()
-                    .filter(host -> plannedNs(host) <= now.nowNs - PERIOD_NS)
+                    .filter(host -> !isSettled(host) && plannedNs(host) <= now.nowNs - PERIOD_NS)
                     .sorted(Comparator.comparing(this::isConfirmed).thenComparingLong(this::plannedNs))
                     .limit(Math.max(1, Math.min(HOSTS_PER_STEP, affordable)))
                     .toList()
                     .forEach(host -> plans.put(host, replan(passes.apply(now.facts.without(host)), host, now.facts)));
         }
-        if (memoryNs <= now.nowNs - PERIOD_NS) {
-            memoryNs = now.nowNs;
+        if (!inputs.isCurrent(memoryStamp) && memoryStamp.atNs() <= now.nowNs - PERIOD_NS) {
+            memoryStamp = inputs.stamp();
             memorySurvives = MemoryReserve.survives(now);
         }
-        showUnpublished(now, living);
+        showUnpublished(now);
+    }
+
+    /** Whether a step would change nothing. */
+    boolean areSettled() {
+        return living.stream().allMatch(this::isSettled) && inputs.isCurrent(memoryStamp) && unpublishedSinceNs.isEmpty();
+    }
+
+    private boolean isSettled(HostId host) {
+        Plan plan = plans.get(host);
+        return plan != null && plan.isConfirmed() && inputs.isCurrent(plan.stamp);
     }
 
     /** How many more hosts may fail with all VMs coming back, but for those whose risk is accepted. */
@@ -148,7 +165,7 @@ final class LossPlans {
                         Math.min(survives, vm.destination() == null ? 0 : Math.max(1, pass.placer.spareHosts(entry)));
             }
         }
-        return new Plan(pass.nowNs, risks, found, survives);
+        return new Plan(inputs.stamp(), risks, found, survives);
     }
 
     private boolean isConfirmed(HostId host) {
@@ -156,7 +173,7 @@ final class LossPlans {
         return plan == null || plan.isConfirmed();
     }
 
-    private void showUnpublished(Pass pass, List<HostId> living) {
+    private void showUnpublished(Pass pass) {
         Map<VmId, HostId> unpublished = new TreeMap<>();
         living.stream()
                 .filter(host -> pass.facts.host(host).answers())
@@ -185,7 +202,7 @@ final class LossPlans {
 
     private long plannedNs(HostId host) {
         Plan plan = plans.get(host);
-        return plan == null ? Long.MIN_VALUE : plan.atNs;
+        return plan == null ? Long.MIN_VALUE : plan.stamp.atNs();
     }
 
     private static List<String> warnings(VmEntry entry) {

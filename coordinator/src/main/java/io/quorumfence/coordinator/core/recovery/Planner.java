@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.coordinator.core.Inputs;
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.Capability;
@@ -15,7 +16,6 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,10 +29,7 @@ import java.util.function.Supplier;
  * continues where another stopped and several may run at once. One thread owns it.
  */
 public final class Planner {
-    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long CATALOG_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
-
-    private record Heard(HostFindings findings, long atNs) {}
 
     private final RecoverySettings settings;
     private final Catalog catalog = new Catalog();
@@ -45,17 +42,19 @@ public final class Planner {
     private final Resets resets = new Resets();
     private final Map<HostId, String> processes = new HashMap<>();
     private final LostRuns lostRuns = new LostRuns();
-    private final LossPlans losses = new LossPlans();
+    private final Inputs inputs = new Inputs();
+    private final LossPlans losses = new LossPlans(inputs);
     private final RuleBreaches breaches = new RuleBreaches();
     private final RecentEvents.Log log = new RecentEvents.Log();
     private final Confirmations confirmations = new Confirmations();
     private final RecoveryAlerts summary = new RecoveryAlerts();
-    private final Map<HostId, Heard> reports = new TreeMap<>();
+    private final Map<HostId, HostFindings> reports = new TreeMap<>();
     private final Map<HostId, Long> unheardSinceNs = new HashMap<>();
     private final Map<HostId, Catalog.Drain> ownDrains = new HashMap<>();
     private List<VmOutlook> outlooks = List.of();
     private List<RecoveryCalls.Notice> alerts = List.of();
     private RecentEvents recent = RecentEvents.NONE;
+    private Inputs.Stamp rested = Inputs.Stamp.NONE;
     private boolean isCurrent;
 
     /**
@@ -72,7 +71,7 @@ public final class Planner {
         catalog.merge(report.feed().changes());
         report.feed().changes().vms().forEach(this::mergeBehindEnd);
         lostRuns.reported(host, report.feed().changes(), catalog);
-        reports.put(host, new Heard(new HostFindings(host, report), nowNs));
+        reports.put(host, new HostFindings(host, report, nowNs));
         stops.reported(host, report.stops(), nowNs);
         String process = report.feed().next().process();
         if (!process.equals(processes.put(host, process))) {
@@ -120,13 +119,23 @@ public final class Planner {
      */
     public List<RecoveryCommand> step(
             Optional<CellFacts> known, Function<String, Optional<Verdict>> verdicts, long nowNs) {
-        reports.values().removeIf(heard -> nowNs - heard.atNs() > REPORT_NS);
+        reports.values().removeIf(report -> report.isOld(nowNs));
         isCurrent = known.isPresent() && hasCatalogs(known.get(), nowNs);
         if (!isCurrent) {
             return List.of();
         }
         CellFacts facts = known.orElseThrow();
         lostRuns.forget(catalog, facts, holds());
+        inputs.observe(
+                List.of(
+                        catalog.sequence(),
+                        facts.withoutLatencyBelow(settings.slowStorage().toMillis()),
+                        reports.values().stream().map(HostFindings::essence).toList(),
+                        recent),
+                nowNs);
+        if (inputs.isCurrent(rested) && requests.areClosed() && losses.areSettled()) {
+            return List.of();
+        }
         Pass pass = pass(facts, nowNs);
         shutdowns.observe(pass);
         stops.step(pass);
@@ -148,7 +157,20 @@ public final class Planner {
         recent = log.after(pass);
         outlooks = List.copyOf(pass.outlooks.values());
         alerts = summary.of(pass, restarts.outOfOrder());
+        rested = isAtRest(pass) ? inputs.stamp() : Inputs.Stamp.NONE;
         return pass.commands;
+    }
+
+    /** Whether nothing is under way and no deadline runs, so that the same inputs would give the same step again. */
+    private boolean isAtRest(Pass pass) {
+        return pass.commands.isEmpty()
+                && recent.equals(RecentEvents.NONE)
+                && stops.cellOrder(pass.nowNs).isEmpty()
+                && pass.facts.isCalm(settings)
+                && reports.values().stream().allMatch(HostFindings::isCalm)
+                && outlooks.stream()
+                        .allMatch(vm -> vm.phase() == Phase.RUNNING && vm.code().isEmpty())
+                && returns.areSettled(settings);
     }
 
     /** Where the VMs of a host would go if it were lost now, in start order. Changes nothing. */
@@ -203,7 +225,7 @@ public final class Planner {
     /** Takes a snapshot. The result plans a balance from it, which can take seconds and may run on any thread. */
     public Supplier<BalancePlan> planBalance(CellFacts facts, long nowNs) {
         Catalog.Changes all = catalog.since(0);
-        Map<HostId, HostFindings> findings = findings();
+        Map<HostId, HostFindings> findings = new TreeMap<>(reports);
         RecentEvents events = recent;
         return () -> {
             Catalog copy = new Catalog();
@@ -263,7 +285,7 @@ public final class Planner {
 
     /** From the host's latest report. Empty if its agent is silent. */
     public Optional<RecoveryCalls.Capacity> capacity(HostId host) {
-        return Optional.ofNullable(reports.get(host)).map(heard -> heard.findings().capacity);
+        return Optional.ofNullable(reports.get(host)).map(report -> report.capacity);
     }
 
     /** The agents that have reported lately. */
@@ -278,7 +300,7 @@ public final class Planner {
 
     private List<HostId> supporting(Capability capability) {
         return reports.entrySet().stream()
-                .filter(host -> host.getValue().findings().supports(capability))
+                .filter(host -> host.getValue().supports(capability))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -309,8 +331,8 @@ public final class Planner {
      */
     public Optional<List<String>> shutOff(HostId host) {
         return Optional.ofNullable(reports.get(host))
-                .filter(heard -> catalog.drain(host).equals(Optional.ofNullable(ownDrains.get(host))))
-                .map(heard -> heard.findings().capacity.survey())
+                .filter(report -> catalog.drain(host).equals(Optional.ofNullable(ownDrains.get(host))))
+                .map(report -> report.capacity.survey())
                 .map(RecoveryCalls.Survey::shutOff);
     }
 
@@ -349,7 +371,7 @@ public final class Planner {
     }
 
     private Pass pass(CellFacts facts, long nowNs) {
-        return new Pass(settings, catalog, facts, findings(), confirmations, recent, nowNs);
+        return new Pass(settings, catalog, facts, reports, confirmations, recent, nowNs);
     }
 
     private Pass passWithMigrations(CellFacts facts, long nowNs) {
@@ -359,17 +381,11 @@ public final class Planner {
     }
 
     private MigrationTimes times() {
-        return new MigrationTimes(findings(), settings.migrationPlane());
+        return new MigrationTimes(reports, settings.migrationPlane());
     }
 
     private Holds holds() {
-        return new Holds(catalog, findings(), confirmations);
-    }
-
-    private Map<HostId, HostFindings> findings() {
-        Map<HostId, HostFindings> findings = new LinkedHashMap<>();
-        reports.forEach((host, heard) -> findings.put(host, heard.findings()));
-        return findings;
+        return new Holds(catalog, reports, confirmations);
     }
 
     private VmOutlook atRest(Pass pass, VmEntry entry) {

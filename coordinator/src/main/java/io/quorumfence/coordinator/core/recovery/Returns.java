@@ -42,6 +42,12 @@ final class Returns {
         return outlooks;
     }
 
+    /** Whether no VM returns by the mere passing of time. */
+    boolean areSettled(RecoverySettings settings) {
+        return outlooks.stream()
+                .allMatch(vm -> vm.state() == State.STAYS && settings.moves().returnVms() != ReturnVms.ALWAYS);
+    }
+
     void step(Pass pass) {
         pass.facts.hosts().forEach((id, host) -> observe(pass, id, host));
         arriving.clear();

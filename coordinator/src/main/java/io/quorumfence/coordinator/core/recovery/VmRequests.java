@@ -53,6 +53,10 @@ public final class VmRequests {
         return Optional.ofNullable(latest.get(vm));
     }
 
+    boolean areClosed() {
+        return starts.isEmpty() && moves.isEmpty();
+    }
+
     /** Ends an open start of the VM. Returns false if a host may already be carrying it out. */
     public boolean withdrawStart(VmId vm) {
         RequestedStart start = starts.get(vm);

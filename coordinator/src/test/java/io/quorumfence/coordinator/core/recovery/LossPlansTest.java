@@ -45,6 +45,35 @@ class LossPlansTest {
     }
 
     @Test
+    void plansNothingWhileOnlyMeasurementsMove() {
+        rig.machine(H1);
+        rig.host(PlannerRig.H2, 4_096, 4_000, 0);
+        rig.run(3);
+        List<VmOutlook> planned = rig.planner.outlooks();
+        for (int i = 1; i <= 8; i++) {
+            rig.latencyMs = i;
+            rig.host(PlannerRig.H2, 4_096, 4_000 + i, 10 * i);
+            rig.run(1);
+            assertThat(rig.planner.outlooks()).isSameAs(planned);
+        }
+    }
+
+    @Test
+    void aLossOfMemoryCountsAtOnceIfLargeAndLaterIfSmall() {
+        VmEntry vm = rig.vm(H1, 4_000, VmPolicy.UNSET);
+        rig.set(PlannerRig.H3, Health.UNFIT);
+        rig.host(PlannerRig.H2, 4_096, 4_000, 0);
+        rig.run(3);
+        rig.host(PlannerRig.H2, 4_096, 3_999, 0);
+        rig.run(18);
+        assertThat(rig.outlook(vm).code()).isEqualTo(VmOutlook.AT_RISK);
+
+        rig.host(PlannerRig.H2, 4_096, 4_096, 0);
+        rig.run(2);
+        assertThat(rig.outlook(vm).code()).isNotEqualTo(VmOutlook.AT_RISK);
+    }
+
+    @Test
     void theFailedStartsOfAnEarlierRunAreNoRisk() {
         VmEntry vm = rig.vm(H1);
         rig.hosts.put(H1, new CellFacts.Host(Health.FIT, new UUID(0, 2), true, Set.of()));
