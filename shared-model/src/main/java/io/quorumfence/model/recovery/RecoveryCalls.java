@@ -108,6 +108,9 @@ public final class RecoveryCalls {
             List<String> missing,
             List<Migrate> migrations,
             @Nullable Survey survey) {
+        /** The trouble of a host whose libvirt is slow or hangs. Every release words it so. */
+        public static final String NO_ANSWER = "gets no answer from libvirt";
+
         public Capacity(
                 String trouble, long totalMiB, long availableMiB, List<String> missing, List<Migrate> migrations) {
             this(trouble, totalMiB, availableMiB, missing, migrations, null);

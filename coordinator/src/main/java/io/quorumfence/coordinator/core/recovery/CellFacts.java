@@ -69,6 +69,7 @@ public record CellFacts(
      * @param vms by its own list if it answers, else by its last heartbeat
      * @param lacksStorage whether it has lost the storage majority while another host has one
      * @param lostDisks the VMs whose disks its disk watch has given up
+     * @param listsAll false while its agent answers with an incomplete list
      */
     public record Host(
             Health health,
@@ -76,7 +77,18 @@ public record CellFacts(
             boolean answers,
             Set<VmId> vms,
             boolean lacksStorage,
-            Set<VmId> lostDisks) {
+            Set<VmId> lostDisks,
+            boolean listsAll) {
+        public Host(
+                Health health,
+                @Nullable UUID bootId,
+                boolean answers,
+                Set<VmId> vms,
+                boolean lacksStorage,
+                Set<VmId> lostDisks) {
+            this(health, bootId, answers, vms, lacksStorage, lostDisks, true);
+        }
+
         /** A host whose storage works. */
         public Host(Health health, @Nullable UUID bootId, boolean answers, Set<VmId> vms) {
             this(health, bootId, answers, vms, false, Set.of());
@@ -192,7 +204,8 @@ public record CellFacts(
                 own.isPresent(),
                 vms.collect(Collectors.toSet()),
                 view.writerInsteadOf(host).isPresent(),
-                own.map(AgentStatus::vmsWithoutStorage).orElse(Set.of()));
+                own.map(AgentStatus::vmsWithoutStorage).orElse(Set.of()),
+                own.map(status -> status.own().complete()).orElse(true));
     }
 
     private static Health health(HostAssessment host) {

@@ -72,7 +72,7 @@ final class Pass {
         this.facts = facts;
         this.reports = reports;
         this.nowNs = nowNs;
-        placer = new Placer(settings, catalog, facts, reports, recent);
+        placer = new Placer(settings, catalog, facts, reports, recent, nowNs);
         times = new MigrationTimes(reports, settings.migrationPlane());
     }
 

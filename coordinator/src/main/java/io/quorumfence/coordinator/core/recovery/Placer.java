@@ -7,6 +7,7 @@ import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Port;
+import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmFailure.Kind;
@@ -31,6 +32,7 @@ final class Placer {
     final RecentEvents recent;
     private final Catalog catalog;
     private final CellFacts facts;
+    private final long nowNs;
     private final Map<HostId, HostFindings> reports;
     private final Map<VmId, Traits> traits = new HashMap<>();
     private final Map<VmId, HostId> placed = new HashMap<>();
@@ -51,7 +53,9 @@ final class Placer {
             Catalog catalog,
             CellFacts facts,
             Map<HostId, HostFindings> reports,
-            RecentEvents recent) {
+            RecentEvents recent,
+            long nowNs) {
+        this.nowNs = nowNs;
         this.catalog = catalog;
         this.facts = facts;
         this.reports = reports;
@@ -283,7 +287,32 @@ final class Placer {
         if (!reports.containsKey(host)) {
             return Optional.of("sends no recovery report (its agent is silent or too old)");
         }
-        return Optional.of(report(host).capacity.trouble()).filter(trouble -> !trouble.isEmpty());
+        return Optional.of(report(host).capacity.trouble())
+                .filter(trouble -> !trouble.isEmpty())
+                .filter(trouble -> !(trouble.equals(Capacity.NO_ANSWER) && recent.busy().contains(host)));
+    }
+
+    /** Whether its agent or its libvirt does not answer in time, while nothing says that the host has failed. */
+    boolean isSlow(HostId host) {
+        HostFindings report = reports.get(host);
+        return switch (facts.host(host).health()) {
+            case FIT -> report == null || report.isOld(nowNs) || report.capacity.trouble().equals(Capacity.NO_ANSWER);
+            case UNFIT -> !facts.host(host).answers() && !facts.removed().contains(host);
+            case SUSPECTED, GONE -> false;
+        };
+    }
+
+    /** Whether the host is slow, and has not been for so long that it counts as hanging. */
+    boolean isLate(HostId host) {
+        return isSlow(host) && !recent.hanging().contains(host);
+    }
+
+    /** A host that may take the VM as soon as it answers again. */
+    Optional<HostId> awaited(VmEntry entry) {
+        return facts.hosts().keySet().stream()
+                .filter(host -> isLate(host) && !available.contains(host) && !catalog.isDrained(host))
+                .filter(host -> forbidden(entry, Kind.START, host).isEmpty())
+                .findFirst();
     }
 
     private Optional<String> forbidden(VmEntry entry, Kind move, HostId host) {

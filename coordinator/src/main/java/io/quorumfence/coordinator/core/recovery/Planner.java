@@ -119,7 +119,8 @@ public final class Planner {
      */
     public List<RecoveryCommand> step(
             Optional<CellFacts> known, Function<String, Optional<Verdict>> verdicts, long nowNs) {
-        reports.values().removeIf(report -> report.isOld(nowNs));
+        reports.entrySet()
+                .removeIf(host -> host.getValue().isOld(nowNs) && !recent.busy().contains(host.getKey()));
         isCurrent = known.isPresent() && hasCatalogs(known.get(), nowNs);
         if (!isCurrent) {
             return List.of();
@@ -165,6 +166,7 @@ public final class Planner {
     private boolean isAtRest(Pass pass) {
         return pass.commands.isEmpty()
                 && recent.equals(RecentEvents.NONE)
+                && log.isNoHostSlow()
                 && stops.cellOrder(pass.nowNs).isEmpty()
                 && pass.facts.isCalm(settings)
                 && reports.values().stream().allMatch(HostFindings::isCalm)

@@ -4,6 +4,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmOrigin;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,9 +19,17 @@ import java.util.stream.Collectors;
  * @param planned the destinations of the latest step
  * @param growing the VMs that have not had time to take their memory on their new hosts
  * @param moved the VMs that started or migrated too recently for the hosts' CPU load to show it
+ * @param busy the hosts that are starting VMs, which explains it if they are slow. None of them is hanging
+ * @param hanging the hosts that have been slow for too long without completing a start
  */
-record RecentEvents(Set<HostId> failed, Map<VmId, HostId> planned, Map<VmId, HostId> growing, Set<VmId> moved) {
-    static final RecentEvents NONE = new RecentEvents(Set.of(), Map.of(), Map.of(), Set.of());
+record RecentEvents(
+        Set<HostId> failed,
+        Map<VmId, HostId> planned,
+        Map<VmId, HostId> growing,
+        Set<VmId> moved,
+        Set<HostId> busy,
+        Set<HostId> hanging) {
+    static final RecentEvents NONE = new RecentEvents(Set.of(), Map.of(), Map.of(), Set.of(), Set.of(), Set.of());
 
     /** Follows the steps of one planner. */
     static final class Log {
@@ -31,9 +40,18 @@ record RecentEvents(Set<HostId> failed, Map<VmId, HostId> planned, Map<VmId, Hos
 
         private static final long LOAD_NS = TimeUnit.MINUTES.toNanos(3);
 
+        /** A host needs a moment to catch up after its last start. */
+        private static final long BUSY_NS = TimeUnit.SECONDS.toNanos(10);
+
+        private static final long HANGING_NS = TimeUnit.SECONDS.toNanos(30);
+
         private record Arrival(HostId host, long atNs, long growsNs) {}
 
         private final Map<HostId, Long> failedNs = new HashMap<>();
+        /** Since when each host has been slow without completing a start. */
+        private final Map<HostId, Long> slowNs = new HashMap<>();
+
+        private final Set<HostId> prompt = new HashSet<>();
         private final Map<VmId, Arrival> arrivals = new HashMap<>();
 
         /** The boot of each host that was last seen neither drained nor shutting down. */
@@ -65,13 +83,49 @@ record RecentEvents(Set<HostId> failed, Map<VmId, HostId> planned, Map<VmId, Hos
             Map<VmId, HostId> growing = arrivals.entrySet().stream()
                     .filter(vm -> pass.nowNs - vm.getValue().atNs <= vm.getValue().growsNs)
                     .collect(Collectors.toMap(Map.Entry::getKey, vm -> vm.getValue().host));
+            Set<HostId> hanging = hanging(pass);
+            Set<HostId> busy = arrivals.values().stream()
+                    .filter(arrival -> arrival.growsNs == BOOT_NS && pass.nowNs - arrival.atNs <= BUSY_NS)
+                    .map(Arrival::host)
+                    .filter(host -> pass.facts.host(host).health() == CellFacts.Health.FIT && !hanging.contains(host))
+                    .collect(Collectors.toSet());
             return new RecentEvents(
-                    Set.copyOf(failedNs.keySet()), pass.placer.placed(), growing, Set.copyOf(arrivals.keySet()));
+                    Set.copyOf(failedNs.keySet()),
+                    pass.placer.placed(),
+                    growing,
+                    Set.copyOf(arrivals.keySet()),
+                    busy,
+                    hanging);
+        }
+
+        private Set<HostId> hanging(Pass pass) {
+            arrivals.forEach((vm, arrival) -> pass.catalog
+                    .vm(vm)
+                    .filter(entry -> pass.runs(entry) && entry.at().host().equals(arrival.host))
+                    .ifPresent(
+                            entry -> slowNs.computeIfPresent(arrival.host, (id, ns) -> Math.max(ns, arrival.atNs))));
+            return slowNs.keySet().stream()
+                    .filter(host -> pass.nowNs - slowNs.getOrDefault(host, pass.nowNs) > HANGING_NS)
+                    .collect(Collectors.toSet());
+        }
+
+        boolean isNoHostSlow() {
+            return slowNs.isEmpty();
         }
 
         private void observe(Pass pass, HostId id, CellFacts.Host host) {
             Optional<UUID> boot = Optional.ofNullable(host.bootId());
             HostFindings report = pass.reports.get(id);
+            if (pass.placer.isSlow(id)) {
+                // A host that has not been in order before gets no time.
+                slowNs.putIfAbsent(id, prompt.remove(id) ? pass.nowNs : pass.nowNs - HANGING_NS - 1);
+            } else {
+                slowNs.remove(id);
+                prompt.remove(id);
+                if (host.health() == CellFacts.Health.FIT) {
+                    prompt.add(id);
+                }
+            }
             if (inService.containsKey(id)
                     && (host.health() == CellFacts.Health.GONE || !boot.equals(inService.get(id)))) {
                 failedNs.put(id, pass.nowNs);

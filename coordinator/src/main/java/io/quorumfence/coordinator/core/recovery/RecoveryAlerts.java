@@ -50,12 +50,14 @@ final class RecoveryAlerts {
                 }
                 case MIGRATING, LEFT_ALONE -> null;
                 case BLOCKED, WAITING, STARTING -> {
+                    if (StartRefusal.THROTTLED.is(vm.code())
+                            || vm.code().equals(StartOrder.CODE)
+                            || RecoveryRefusal.GUEST_STOPPING.is(vm.code())) {
+                        yield null;
+                    }
                     waiting.add(vm.vm());
                     long waitedNs = pass.nowNs - sinceNs.computeIfAbsent(vm.vm(), id -> pass.nowNs);
-                    boolean queued = StartRefusal.THROTTLED.is(vm.code())
-                            || vm.code().equals(StartOrder.CODE)
-                            || RecoveryRefusal.GUEST_STOPPING.is(vm.code());
-                    yield !queued && waitedNs > (vm.phase() == Phase.BLOCKED ? BLOCKED_NS : OVERDUE_NS)
+                    yield waitedNs > (vm.phase() == Phase.BLOCKED ? BLOCKED_NS : OVERDUE_NS)
                             ? AlertCode.RECOVERY_BLOCKED
                             : null;
                 }

@@ -39,7 +39,7 @@ final class Restarts {
     private final StartOrder order = new StartOrder();
     private final FixedPortsFirst ports = new FixedPortsFirst(VmFailure.Kind.START);
     private final Map<VmId, Attempt> attempts = new TreeMap<>();
-    private List<Health> healthSeen = List.of();
+    private List<?> healthSeen = List.of();
     private long requests;
     /** The one VM for which the gate is asked before the proof while a storage is slow. */
     private Optional<VmId> early = Optional.empty();
@@ -62,8 +62,10 @@ final class Restarts {
 
     void step(Pass pass, Function<String, Optional<Verdict>> verdicts) {
         attempts.values().forEach(attempt -> attempt.follow(verdicts, pass.nowNs));
-        List<Health> health =
-                pass.facts.hosts().values().stream().map(CellFacts.Host::health).toList();
+        // The gate refuses every start while a host cannot list its VMs.
+        List<?> health = pass.facts.hosts().values().stream()
+                .map(host -> List.of(host.health(), host.listsAll()))
+                .toList();
         if (!health.equals(healthSeen)) {
             healthSeen = health;
             attempts.values().forEach(Attempt::resetBackOff);
@@ -203,7 +205,11 @@ final class Restarts {
             attempt.cancel(pass);
         }
         if (chosen.isEmpty()) {
-            return pass.unplaced(entry);
+            return pass.placer
+                    .awaited(entry)
+                    .map(host -> outlook(
+                            entry, Phase.WAITING, StartRefusal.THROTTLED.code(), "it waits for " + host + " to answer"))
+                    .orElseGet(() -> pass.unplaced(entry));
         }
         HostId destination = chosen.get();
         Optional<String> crashed = attempt.crashPause(entry, pass.nowNs);

@@ -203,7 +203,7 @@ class MachinePlacementTest {
         rig.describe(uefi, new Machine(H1, "", List.of(), true, false, null, false, List.of()));
         assertThat(rig.destinations(1)).containsExactly(H3, H3);
         rig.set(H3, Health.UNFIT);
-        rig.run(2);
+        rig.run(33);
         assertThat(rig.outlook(plain).destination()).isEqualTo(H2);
         assertThat(rig.outlook(uefi).detail()).contains("h2 runs an older agent", "UEFI");
     }
