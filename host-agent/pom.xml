@@ -122,6 +122,7 @@
         <configuration>
           <jvm>${project.basedir}/src/test/bin/java</jvm>
           <environmentVariables>
+            <QF_NATIVE>${project.build.directory}/native</QF_NATIVE>
             <QF_TEST_JAVA>${java.home}/bin/java</QF_TEST_JAVA>
           </environmentVariables>
         </configuration>

@@ -28,7 +28,8 @@
 static const char usage[] =
     "usage: qf-lane --storage ID --path FILE_OR_DEVICE [--mount DIR] [--keep-open MS] --lock FILE | --probe | --look"
     "; for Ceph, instead of --path: --ceph-conf FILE --user NAME [--keyring FILE] --pool NAME --object NAME"
-    " --timeout SECONDS [--writer NAME]...; or only --look-all, --look-rbd, --rbd-address, --rbd-right, --rbd-evict"
+    " --timeout SECONDS [--writer NAME]...; or only --look-all, --heads BYTES, --look-rbd, --rbd-address,"
+    " --rbd-right, --rbd-evict"
     " or --ceph-command";
 
 struct lane_options {
@@ -162,6 +163,8 @@ int main(int argc, char **argv) {
     }
     if (argc == 2 && strcmp(argv[1], "--look-all") == 0)
         return lane_look_all();
+    if (argc == 3 && strcmp(argv[1], "--heads") == 0)
+        return lane_look_heads(argv[2]);
     if (argc == 2 && strcmp(argv[1], "--look-rbd") == 0)
         return lane_rbd_look();
     if (argc == 2 && strcmp(argv[1], "--rbd-address") == 0)

@@ -1,11 +1,13 @@
 #include "lane_look.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <mntent.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +20,7 @@
 #include "lane_frames.h"
 
 #define STACK_BYTES (256 * 1024)
+#define HEAD_MAX (1024 * 1024)
 
 /* Read-only: closing a block device that was open for writing makes udev look at it, which would hang there too. */
 static int first_block(const char *path) {
@@ -164,4 +167,51 @@ int lane_look_all(void) {
     while (running > 0)
         running -= sem_wait(&ended) == 0;
     return EXIT_OK;
+}
+
+static ssize_t read_head(const char *path, unsigned char *head, size_t size) {
+    struct stat st;
+    if (stat(path, &st) != 0)
+        return errno == ENOENT || errno == ENOTDIR || errno == ESTALE ? 0 : -1;
+    if (!S_ISREG(st.st_mode) && !S_ISBLK(st.st_mode))
+        return -1;
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    bool as_owner = fd < 0 && (errno == EACCES || errno == EPERM) && geteuid() == 0;
+    if (as_owner) {
+        (void)setfsgid(st.st_gid); /* the second try shows whether these worked */
+        (void)setfsuid(st.st_uid);
+        fd = open(path, O_RDONLY | O_CLOEXEC);
+    }
+    ssize_t length = fd < 0 && errno != ENOENT ? -1 : 0;
+    if (fd >= 0) {
+        (void)posix_fadvise(fd, 0, 0, POSIX_FADV_RANDOM); /* else the kernel reads far ahead */
+        ssize_t more = 1;
+        while (more > 0 && (size_t)length < size) {
+            more = read(fd, head + length, size - (size_t)length);
+            length = more < 0 ? -1 : length + more;
+        }
+        (void)close(fd); /* only read from */
+    }
+    if (as_owner) {
+        (void)setfsuid(0); /* root may always return */
+        (void)setfsgid(getegid());
+    }
+    return length;
+}
+
+int lane_look_heads(const char *size) {
+    static unsigned char head[HEAD_MAX];
+    char *path = NULL;
+    size_t room = 0;
+    unsigned long wanted = strtoul(size, NULL, 10);
+    if (wanted == 0 || wanted > sizeof head)
+        return EXIT_BAD_INPUT;
+    while (getdelim(&path, &room, '\0', stdin) > 0) {
+        ssize_t length = read_head(path, head, wanted);
+        uint32_t count = htonl((uint32_t)length);
+        if (fwrite(&count, sizeof count, 1, stdout) != 1 || (length > 0 && fwrite(head, (size_t)length, 1, stdout) != 1))
+            break;
+    }
+    free(path);
+    return fflush(stdout) == 0 && !ferror(stdout) ? EXIT_OK : EXIT_UNAVAILABLE;
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.disk.FileLooks;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.recovery.Machine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,13 +9,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,28 +31,50 @@ final class Overlays {
     private static final String LIST =
             FileLooks.AS_OWNER + "on \"$0\" find \"$0\"/ -maxdepth 1 -type f -printf '%T@\\0%f\\0'";
 
+    /** Bounds how long an overlay can go unnoticed that an operator makes by hand during a failover. */
+    private static final long SHARED_NS = TimeUnit.SECONDS.toNanos(60);
+
     private final Map<Path, Directory> directories = new ConcurrentHashMap<>();
+    private final Map<FenceToken, Long> provenNs = new ConcurrentHashMap<>();
+
+    /** The files of a directory at one time. Each header is read once, when it is first needed. */
+    private static final class Listing {
+        final long begunNs = System.nanoTime();
+        final Map<Path, Long> modifiedNs = new HashMap<>();
+        private final Set<Path> read = new HashSet<>();
+        private final Map<Path, Path> backing = new HashMap<>();
+
+        synchronized Map<Path, Path> backingFiles(Set<Path> images) throws IOException {
+            List<Path> unread = images.stream().filter(image -> !read.contains(image)).toList();
+            backing.putAll(Qcow2.backingFiles(unread));
+            read.addAll(unread);
+            return images.stream().filter(backing::containsKey).collect(Collectors.toMap(image -> image, backing::get));
+        }
+    }
 
     /** Starts that wait for one directory share the next listing. */
     private static final class Directory {
-        private long begunNs;
-        private Optional<Map<Path, Long>> modifiedNs = Optional.empty();
+        private Optional<Listing> latest = Optional.empty();
 
-        synchronized Map<Path, Long> list(Path path, long notBeforeNs) throws IOException {
-            if (modifiedNs.isEmpty() || begunNs - notBeforeNs < 0) {
-                long nowNs = System.nanoTime();
-                Map<Path, Long> files = new HashMap<>();
+        synchronized Listing list(Path path, long notBeforeNs) throws IOException {
+            if (latest.filter(listing -> listing.begunNs - notBeforeNs >= 0).isEmpty()) {
+                Listing listing = new Listing();
                 try (InputStream out = FileLooks.shell(LIST, path.toString(), List.of())) {
                     String[] words = new String(out.readAllBytes(), StandardCharsets.UTF_8).split("\0", -1);
                     for (int i = 0; i + 1 < words.length; i += 2) {
-                        files.put(path.resolve(words[i + 1]), FileLooks.nanos(words[i]));
+                        listing.modifiedNs.put(path.resolve(words[i + 1]), FileLooks.nanos(words[i]));
                     }
                 }
-                begunNs = nowNs;
-                modifiedNs = Optional.of(files);
+                latest = Optional.of(listing);
             }
-            return modifiedNs.orElseThrow();
+            return latest.orElseThrow();
         }
+    }
+
+    /** From when on a listing has every overlay of the fenced host: it has made none since the proof. */
+    long sinceProof(FenceToken proof, long nowNs) {
+        provenNs.values().removeIf(atNs -> nowNs - atNs > SHARED_NS);
+        return provenNs.computeIfAbsent(proof, any -> nowNs);
     }
 
     /** Begins the listings that {@link #find} needs, so that they overlap with other looks. Returns at once. */
@@ -62,7 +88,7 @@ final class Overlays {
         }));
     }
 
-    private Map<Path, Long> list(Path place, long askedNs) throws IOException {
+    private Listing list(Path place, long askedNs) throws IOException {
         return directories.computeIfAbsent(place, any -> new Directory()).list(place, askedNs);
     }
 
@@ -89,24 +115,29 @@ final class Overlays {
         });
         long earliestNs = sinceNs.values().stream().reduce(Long.MAX_VALUE, Math::min);
         Map<Path, Long> candidates = new HashMap<>();
+        Map<Path, Path> backing = new TreeMap<>();
         for (Path place : disks.isEmpty() ? List.<Path>of() : places) {
-            list(place, askedNs).forEach((file, modifiedNs) -> {
-                if (modifiedNs >= earliestNs
-                        && !known.contains(file.toString())
-                        && !leftovers.contains(new Machine.Leftover(file.toString(), modifiedNs))
-                        && !leftovers.contains(
-                                new Machine.Leftover(file.toString(), Machine.Leftover.Kind.IN_BACKUP))) {
-                    candidates.put(file, modifiedNs);
-                }
-            });
+            Listing listing = list(place, askedNs);
+            Map<Path, Long> recent = new HashMap<>(listing.modifiedNs);
+            recent.entrySet()
+                    .removeIf(file -> file.getValue() < earliestNs
+                            || known.contains(file.getKey().toString())
+                            || isLeftover(file.getKey().toString(), file.getValue(), leftovers));
+            candidates.putAll(recent);
+            backing.putAll(listing.backingFiles(recent.keySet()));
         }
-        return Qcow2.backingFiles(candidates.keySet().stream().sorted().toList()).entrySet().stream()
+        return backing.entrySet().stream()
                 .filter(image -> image.getKey().equals(image.getValue())
                         || candidates.getOrDefault(image.getKey(), 0L)
                                 >= sinceNs.getOrDefault(image.getValue(), Long.MAX_VALUE))
                 .filter(image -> !isUnused(image.getKey(), image.getValue(), leftovers))
                 .map(Map.Entry::getKey)
                 .findFirst();
+    }
+
+    private static boolean isLeftover(String file, long modifiedNs, List<Machine.Leftover> leftovers) {
+        return leftovers.contains(new Machine.Leftover(file, modifiedNs))
+                || leftovers.contains(new Machine.Leftover(file, Machine.Leftover.Kind.IN_BACKUP));
     }
 
     /**

@@ -1,33 +1,31 @@
 package io.quorumfence.agent.recovery.host;
 
-import io.quorumfence.agent.host.disk.FileLooks;
+import io.quorumfence.agent.config.Natives;
+import io.quorumfence.agent.host.Program;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Reads which file a qcow2 image lies on, and whether it holds data. */
 final class Qcow2 {
     private static final int HEAD = 8192;
     private static final int MAGIC = 0x514649fb;
-    private static final String UNREADABLE = "unreadable";
-    private static final String READ = FileLooks.AS_OWNER + """
-            for file; do
-              { on "$file" head -c 8192 "$file" || [ ! -e "$file" ] || printf unreadable; head -c 8192 /dev/zero; } |
-                head -c 8192
-            done
-            """;
     /** With the default cluster size, the L1 table of a new image ends well within that. */
-    private static final String READ_TABLES = FileLooks.AS_OWNER + "on \"$0\" head -c 1048576 \"$0\"";
+    private static final int TABLES = 1 << 20;
 
     private static final Pattern JSON_FILE = Pattern.compile("json:.*\"(?:file\\.)?filename\" ?: ?\"([^\"]+)\".*");
 
@@ -39,23 +37,38 @@ final class Qcow2 {
      */
     static Map<Path, Path> backingFiles(List<Path> images) throws IOException {
         Map<Path, Path> found = new LinkedHashMap<>();
-        if (images.isEmpty()) {
-            return found;
-        }
-        try (InputStream out =
-                FileLooks.shell(READ, "sh", images.stream().map(Path::toString).toList())) {
-            for (Path image : images) {
-                backingFile(image, out.readNBytes(HEAD)).ifPresent(backing -> found.put(image, backing));
-            }
-        }
+        readHeads(
+                images,
+                HEAD,
+                (image, head) -> head.map(bytes -> backingFile(image, bytes))
+                        .orElse(Optional.of(image))
+                        .ifPresent(backing -> found.put(image, backing)));
         return found;
+    }
+
+    /** One child process reads them all. A file that does not exist has no bytes; one that cannot be read, no head. */
+    private static void readHeads(List<Path> files, int size, BiConsumer<Path, Optional<byte[]>> take)
+            throws IOException {
+        if (files.isEmpty()) {
+            return;
+        }
+        Program lane = Program.isolated(
+                List.of(Natives.directory().resolve("qf-lane").toString(), "--heads", Integer.toString(size)));
+        try (DataInputStream out =
+                new DataInputStream(lane.stream(files.stream().map(file -> file + "\0").collect(Collectors.joining())))) {
+            for (Path file : files) {
+                int length = out.readInt();
+                byte[] head = new byte[Math.max(0, length)];
+                out.readFully(head);
+                take.accept(file, length < 0 ? Optional.empty() : Optional.of(head));
+            }
+        } catch (EOFException e) {
+            throw new IOException("qf-lane ended before it had read the header of each image", e);
+        }
     }
 
     /** Empty also if the backing image is on a server, such as {@code rbd:pool/base}. */
     static Optional<Path> backingFile(Path image, byte[] head) {
-        if (new String(head, StandardCharsets.ISO_8859_1).startsWith(UNREADABLE + "\0")) {
-            return Optional.of(image);
-        }
         ByteBuffer header = ByteBuffer.wrap(head);
         if (head.length < 20 || header.getInt(0) != MAGIC) {
             return Optional.empty();
@@ -79,12 +92,13 @@ final class Qcow2 {
 
     /** True only if its L1 table can be read and maps no cluster. Blocks for as long as the file system does. */
     static boolean isEmpty(Path image) {
-        ByteBuffer start;
-        try (InputStream out = FileLooks.shell(READ_TABLES, image.toString(), List.of())) {
-            start = ByteBuffer.wrap(out.readAllBytes());
+        List<byte[]> read = new ArrayList<>();
+        try {
+            readHeads(List.of(image), TABLES, (file, head) -> read.add(head.orElse(new byte[0])));
         } catch (IOException e) {
             return false;
         }
+        ByteBuffer start = ByteBuffer.wrap(read.get(0));
         if (start.limit() < HEAD || start.getInt(0) != MAGIC) {
             return false;
         }

@@ -4,6 +4,7 @@ import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.agent.host.disk.FileLooks;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -42,6 +43,17 @@ public final class StartCheck {
     /** @param known the needs of images that are accounted for */
     public Result run(Hypervisor hypervisor, List<Part> parts, List<Machine.Leftover> leftovers, Set<String> known)
             throws IOException {
+        return run(hypervisor, parts, leftovers, known, Optional.empty());
+    }
+
+    /** @param proof the fence claim that has proven the VM's host gone. Its VMs share one search for overlays */
+    public Result run(
+            Hypervisor hypervisor,
+            List<Part> parts,
+            List<Machine.Leftover> leftovers,
+            Set<String> known,
+            Optional<FenceToken> proof)
+            throws IOException {
         Map<String, Place> places = volumes(hypervisor, parts);
         Map<String, Sight> sights = new HashMap<>();
         Map<Part, String> paths = new HashMap<>();
@@ -55,10 +67,11 @@ public final class StartCheck {
             sights.put(part.need(), part.need().startsWith(DiskXml.VOLUME) ? resources.named(part, place) : probed);
         }
         long askedNs = System.nanoTime();
+        long sinceNs = proof.map(token -> overlays.sinceProof(token, askedNs)).orElse(askedNs);
         if (paths.entrySet().stream()
                 .anyMatch(one ->
                         one.getKey().use().writesDisk() && !one.getValue().startsWith("/dev/"))) {
-            overlays.prefetch(directories(paths, leftovers), askedNs, resources.threads());
+            overlays.prefetch(directories(paths, leftovers), sinceNs, resources.threads());
         }
         Map<String, MountProbe.Found> files = look(paths.values().stream());
         Map<String, FileLooks.Look> disks = new HashMap<>();
@@ -78,9 +91,12 @@ public final class StartCheck {
                 known.stream().flatMap(need -> resources.path(need).stream()).collect(Collectors.toSet());
         // Only now are the mounts known that the look has set off.
         Set<Path> directories = directories(paths, leftovers);
-        return new Result(
-                sights,
-                overlays.find(disks, directories, accounted, leftovers, askedNs).map(Path::toString));
+        Optional<Path> overlay = overlays.find(disks, directories, accounted, leftovers, sinceNs);
+        if (overlay.isPresent() && sinceNs != askedNs) {
+            // Only a fresh look holds a VM: the file may be gone, or readable again.
+            overlay = overlays.find(disks, directories, accounted, leftovers, askedNs);
+        }
+        return new Result(sights, overlay.map(Path::toString));
     }
 
     private void checkImages(Map<Part, String> paths, Map<String, MountProbe.Found> files, Map<String, Sight> sights)

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
@@ -24,6 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The look at a VM's files before its start, on real files. */
 class StartCheckTest {
+    private static final FenceToken FIRST = new FenceToken(1);
+    private static final FenceToken SECOND = new FenceToken(2);
+
     private final HostResources resources = new HostResources(Runnable::run);
 
     @TempDir
@@ -86,6 +90,36 @@ class StartCheckTest {
         Files.setLastModifiedTime(
                 overlay, FileTime.fromMillis(Files.getLastModifiedTime(overlay).toMillis() + 1));
         assertThat(found(leftovers, Set.of())).isPresent();
+    }
+
+    @Test
+    void theVmsOfOneFailoverShareASearchThatBeganAfterItsProof() throws IOException {
+        StartCheck check = new StartCheck(resources);
+        assertThat(found(check, Optional.empty())).isEmpty();
+        Path last = overlay("!empty", disk.toString());
+        assertThat(found(check, Optional.of(FIRST))).contains(last.toString());
+
+        Files.delete(last);
+        assertThat(found(check, Optional.of(FIRST))).isEmpty();
+
+        Path ofAnotherHost = overlay("s2", disk.toString());
+        assertThat(found(check, Optional.of(FIRST))).as("it lists no directory again").isEmpty();
+        assertThat(found(check, Optional.of(SECOND))).contains(ofAnotherHost.toString());
+    }
+
+    private Optional<String> found(StartCheck check, Optional<FenceToken> proof) throws IOException {
+        List<Part> parts = List.of(Part.of(Part.PATH + disk, Part.Use.DISK));
+        return check.run(new ProcessHypervisor("none"), parts, List.of(), Set.of(), proof)
+                .overlay();
+    }
+
+    @Test
+    void findsAnOverlayAmongMoreImagesThanAPipeHolds() throws IOException {
+        for (int i = 0; i < 1_000; i++) {
+            overlay("foreign-" + "x".repeat(60) + i, "other.raw");
+        }
+        Path overlay = overlay("s1", disk.toString());
+        assertThat(found(List.of(), Set.of())).contains(overlay.toString());
     }
 
     @Test
