@@ -170,6 +170,11 @@ public final class AgentState {
         lease.countSequence();
     }
 
+    /** Keeps ended VMs and judges grants as earlier releases did, whose journals then replay. */
+    public void keepEndedVms() {
+        context.keepEndedVms();
+    }
+
     /** Asks fence devices as earlier releases did, whose journals then replay. */
     public void askDevicesOnce() {
         fencing.askDevicesOnce();

@@ -57,16 +57,21 @@ public final class DomainHandle {
         if (calls.virDomainGetJobStats(domain, new IntByReference(), parameters, count, 0) < 0) {
             throw new IOException(calls.virGetLastErrorMessage());
         }
+        Map<String, Long> numbers = numbers(parameters.getValue(), count.getValue());
+        calls.virTypedParamsFree(parameters.getValue(), count.getValue());
+        return numbers;
+    }
+
+    static Map<String, Long> numbers(Pointer parameters, int count) {
         Map<String, Long> numbers = new HashMap<>();
-        for (int i = 0; i < count.getValue(); i++) {
-            Pointer parameter = parameters.getValue().share(i * PARAMETER_BYTES);
+        for (int i = 0; i < count; i++) {
+            Pointer parameter = parameters.share(i * PARAMETER_BYTES);
             switch (parameter.getInt(PARAMETER_TYPE)) {
                 case INT, UINT -> numbers.put(parameter.getString(0), (long) parameter.getInt(PARAMETER_VALUE));
                 case LONG, ULONG -> numbers.put(parameter.getString(0), parameter.getLong(PARAMETER_VALUE));
                 default -> {}
             }
         }
-        calls.virTypedParamsFree(parameters.getValue(), count.getValue());
         return numbers;
     }
 

@@ -71,6 +71,11 @@ interface LibvirtCalls extends Library {
     /** Fills in an array that the caller frees, each domain by virDomainFree. */
     int virConnectListAllDomains(ConnectionPointer connection, PointerByReference domains, int flags);
 
+    /** Fills in an array of records that the caller frees by virDomainStatsRecordListFree. */
+    int virConnectGetAllDomainStats(ConnectionPointer connection, int stats, PointerByReference records, int flags);
+
+    void virDomainStatsRecordListFree(@Nullable Pointer records);
+
     int virDomainGetState(Pointer domain, IntByReference state, IntByReference reason, int flags);
 
     /** Another one after each start; known without asking the daemon. */

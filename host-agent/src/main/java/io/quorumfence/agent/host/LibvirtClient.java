@@ -8,7 +8,9 @@ import com.sun.jna.ptr.PointerByReference;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -41,6 +43,7 @@ public class LibvirtClient extends Connect {
     private static final int EVENT_BLOCK_THRESHOLD = 24;
     private static final int SECRET_USAGE_CEPH = 2;
     private static final int NO_DOMAIN = 42;
+    private static final int STATS_STATE = 1;
 
     /** Hears of changes of a domain, with libvirt's numbers for the event and its detail. */
     public interface Lifecycle {
@@ -145,9 +148,33 @@ public class LibvirtClient extends Connect {
         }
     }
 
-    /** Costs one call to the daemon for each domain. */
+    /** One call to the daemon for any number of domains. It waits for no qemu, but for each hook that is running. */
+    public <T> T withStatuses(int which, Function<Map<DomainHandle, DomainStatus>, T> use) throws IOException {
+        PointerByReference records = new PointerByReference();
+        int count = calls.virConnectGetAllDomainStats(vcp, STATS_STATE, records, which);
+        if (count < 0) {
+            throw new IOException("libvirt did not list its domains: " + calls.virGetLastErrorMessage());
+        }
+        try {
+            Map<DomainHandle, DomainStatus> found = new LinkedHashMap<>();
+            for (long i = 0; i < count; i++) {
+                // A virDomainStatsRecord: the domain, its parameters and their number.
+                Pointer record = records.getValue().getPointer(i * Native.POINTER_SIZE);
+                DomainHandle domain = new DomainHandle(calls, record.getPointer(0));
+                Map<String, Long> stats = DomainHandle.numbers(
+                        record.getPointer(Native.POINTER_SIZE), record.getInt(2L * Native.POINTER_SIZE));
+                DomainStatus.State state = DomainStatus.State.of(stats.getOrDefault("state.state", 0L).intValue());
+                int reason = stats.getOrDefault("state.reason", 0L).intValue();
+                found.put(domain, new DomainStatus(domain.vm, domain.id, state, reason));
+            }
+            return use.apply(found);
+        } finally {
+            calls.virDomainStatsRecordListFree(records.getValue());
+        }
+    }
+
     public List<DomainStatus> statuses(int which) throws IOException {
-        return withDomains(which, domains -> domains.map(DomainHandle::status).toList());
+        return withStatuses(which, found -> List.copyOf(found.values()));
     }
 
     /** Whether this run of the VM is known to be in that state. Unlike a list, it waits for no other domain. */

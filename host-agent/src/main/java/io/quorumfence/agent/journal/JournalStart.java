@@ -10,9 +10,20 @@ import io.quorumfence.config.CellConfig;
  * @param writesFirst whether a change of the record may begin without a read; false in journals of earlier releases
  * @param timesBeats whether the sequence of beats follows the clock; false in journals up to release 0.4
  * @param repeatsStatus whether fence devices are asked more than once outside a claim; false in earlier journals
+ * @param forgetsVms whether ended VMs are forgotten, and a grant can rest on the process table; false in earlier ones
  */
 public record JournalStart(
-        CellConfig config, BootFacts facts, boolean writesFirst, boolean timesBeats, boolean repeatsStatus) {
+        CellConfig config,
+        BootFacts facts,
+        boolean writesFirst,
+        boolean timesBeats,
+        boolean repeatsStatus,
+        boolean forgetsVms) {
+    public JournalStart(
+            CellConfig config, BootFacts facts, boolean writesFirst, boolean timesBeats, boolean repeatsStatus) {
+        this(config, facts, writesFirst, timesBeats, repeatsStatus, repeatsStatus);
+    }
+
     public JournalStart(CellConfig config, BootFacts facts, boolean writesFirst, boolean timesBeats) {
         this(config, facts, writesFirst, timesBeats, timesBeats);
     }

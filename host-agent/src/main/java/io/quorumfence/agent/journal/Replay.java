@@ -122,6 +122,9 @@ public final class Replay {
         if (!start.repeatsStatus()) {
             state.askDevicesOnce();
         }
+        if (!start.forgetsVms()) {
+            state.keepEndedVms();
+        }
         processes++;
     }
 

@@ -199,6 +199,8 @@ public final class LocalEffects {
             tmpfs.storeBarrier(c);
         } else if (command instanceof LocalCommand.LiftBarrier c) {
             tmpfs.liftBarrier(c);
+        } else if (command instanceof LocalCommand.DropBarrier c) {
+            tmpfs.liftBarrier(new LocalCommand.LiftBarrier(c.vm()));
         } else if (command instanceof LocalCommand.ListVms c) {
             watch.thenAccept(vms -> vms.list(c));
         } else if (command instanceof LocalCommand.StopVms c) {

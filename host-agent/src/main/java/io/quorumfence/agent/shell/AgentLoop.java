@@ -34,6 +34,9 @@ public final class AgentLoop {
     /** No tick for so long: this process was paused. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** So long the inbox may keep the timers waiting. */
+    private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private static final Observation TICK = new LocalObservation.Ticked();
 
     private final Vertx vertx;
@@ -107,6 +110,10 @@ public final class AgentLoop {
     /** Gives the core something to take in; returns at once, on any thread. */
     public void offer(Observation observation) {
         inbox.add(observation);
+        wake();
+    }
+
+    private void wake() {
         if (scheduled.compareAndSet(false, true)) {
             context.runOnContext(ignored -> drain());
         }
@@ -128,14 +135,23 @@ public final class AgentLoop {
     }
 
     private void drain() {
-        // Cleared first: what is offered from now on schedules a new drain and cannot be missed.
-        scheduled.set(false);
+        long beganNs = clock.getAsLong();
         Observation next;
         while ((next = inbox.poll()) != null) {
             // The clock first: after a pause between the two, the step must not judge the lease by old notes.
             long nowNs = clock.getAsLong();
             standIn.get().ifPresent(spoke -> one(spoke, nowNs));
             one(next, nowNs);
+            if (nowNs - beganNs >= TURN_NS) {
+                // A timer, because the event loop runs its tasks to the end before it looks at the other timers.
+                vertx.setTimer(1, id -> drain());
+                return;
+            }
+        }
+        scheduled.set(false);
+        // What was offered since the last poll has scheduled nothing.
+        if (!inbox.isEmpty()) {
+            wake();
         }
     }
 

@@ -15,6 +15,11 @@ import java.util.UUID;
 public final class CoreFixture {
     private CoreFixture() {}
 
+    /** The state of an agent that has just started. */
+    public static AgentState state() {
+        return new AgentState(EarlyWarningTest.config(), EarlyWarningTest.facts());
+    }
+
     /** The fencing of an agent that has just started. */
     public static Fencing fencing() {
         return new AgentState(EarlyWarningTest.config(), EarlyWarningTest.facts()).fencing;

@@ -2,16 +2,20 @@ package io.quorumfence.agent.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.CoreFixture;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +38,38 @@ class AgentLoopTest {
         loop.offer(new LocalObservation.Leaving());
 
         assertThat(ended.await(30, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void ticksComeWhileTheInboxNeverEmpties() throws Exception {
+        CountDownLatch ticks = new CountDownLatch(3);
+        AtomicReference<AgentLoop> loop = new AtomicReference<>();
+        EventLog flood = new EventLog() {
+            @Override
+            public CompletionStage<Void> append(List<JournalEvent> events, long nowNs) {
+                return CompletableFuture.completedFuture(null);
+            }
+
+            @Override
+            public void ticked(long nowNs) {
+                ticks.countDown();
+            }
+
+            @Override
+            public void observed(Observation observation, long nowNs) {
+                if (ticks.getCount() > 0) {
+                    Objects.requireNonNull(loop.get()).offer(observation);
+                }
+            }
+        };
+        Effectors nothing = new Effectors(any -> {}, any -> {}, any -> {}, any -> {});
+        AgentLoop flooded = new AgentLoop(vertx, System::nanoTime, flood, CoreFixture.state(), nothing, () -> {});
+        loop.set(flooded);
+
+        flooded.start(10);
+        flooded.offer(new LocalObservation.HookChecked(""));
+
+        assertThat(ticks.await(20, TimeUnit.SECONDS)).isTrue();
     }
 
     /** FAKE. What a step calls first. */

@@ -215,6 +215,8 @@ public final class SimEffects {
             later(host, SimCell.MILLI, () -> host.agent.offer(new EffectObservation.BarrierStored(c.vm(), fits)));
         } else if (command instanceof LocalCommand.LiftBarrier c) {
             files.admit(c.vm());
+        } else if (command instanceof LocalCommand.DropBarrier c) {
+            files.barriers.remove(c.vm());
         } else if (command instanceof LocalCommand.StorePromises c) {
             files.promises = c.promises();
             later(host, SimCell.MILLI, () -> host.agent.offer(new EffectObservation.PromiseStored(c.newest(), true)));

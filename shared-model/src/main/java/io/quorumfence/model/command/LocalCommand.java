@@ -189,6 +189,9 @@ public sealed interface LocalCommand extends Command {
     /** Lift the barrier: a permit for the VM was redeemed here. */
     record LiftBarrier(VmId vm) implements LocalCommand {}
 
+    /** Remove the barrier of a VM that has left. Unlike a lift, this allows no start. */
+    record DropBarrier(VmId vm) implements LocalCommand {}
+
     /** Put all promises in force on tmpfs; answered by PromiseStored for the newest. */
     record StorePromises(List<Promise> promises, FenceToken newest) implements LocalCommand {
         public StorePromises {

@@ -13,6 +13,7 @@ public final class AgentContext {
     private final StartupFacts facts;
     private final List<HostId> hosts;
     private long ids;
+    private boolean keepsEndedVms;
     private String hookTrouble = "";
     private BlocklistChecked blocklist = BlocklistChecked.NOTHING;
 
@@ -29,6 +30,7 @@ public final class AgentContext {
         timing = from.timing;
         hosts = from.hosts;
         ids = from.ids;
+        keepsEndedVms = from.keepsEndedVms;
         hookTrouble = from.hookTrouble;
         blocklist = from.blocklist;
     }
@@ -88,6 +90,15 @@ public final class AgentContext {
     /** The guard's digest, or 0 unless the guard sees the disks of every start (rule 28). */
     public int guardDigest() {
         return asksForEachStart() ? blocklist.digest() : 0;
+    }
+
+    /** Whether this is the replay of a release that forgot no VM, and granted only on libvirt's list. */
+    public boolean keepsEndedVms() {
+        return keepsEndedVms;
+    }
+
+    public void keepEndedVms() {
+        keepsEndedVms = true;
     }
 
     /** A number that this process has not used before, to match a result with its command. */

@@ -8,6 +8,7 @@ import io.quorumfence.model.command.LocalCommand;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** The VMs behind a start barrier on tmpfs: this host has said that they are absent. */
 public final class StartBarriers {
@@ -19,6 +20,8 @@ public final class StartBarriers {
 
     /** The marker of a hold: the next agent keeps the long lease that it finds. */
     public static final VmId HOLD_MARKER = new VmId(new UUID(0x401d, 0));
+
+    private static final int DROPS_AT_ONCE = 200;
 
     private final StartupFacts facts;
 
@@ -66,6 +69,15 @@ public final class StartBarriers {
 
     public void add(VmId vm) {
         barred.add(vm);
+    }
+
+    /** Removes the barriers of VMs that nothing here concerns any more. */
+    public void dropIf(Predicate<VmId> hasLeft, Out out) {
+        // The queue of writes to tmpfs is bounded, and an earlier release may have left thousands.
+        for (VmId vm : vms().stream().filter(hasLeft).sorted().limit(DROPS_AT_ONCE).toList()) {
+            barred.remove(vm);
+            out.command(new LocalCommand.DropBarrier(vm));
+        }
     }
 
     public void lift(VmId vm, Out out) {

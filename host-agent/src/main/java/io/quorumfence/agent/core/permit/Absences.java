@@ -58,6 +58,10 @@ final class Absences {
         return !absences.isEmpty();
     }
 
+    boolean isAsked(VmId vm) {
+        return absences.values().stream().anyMatch(wait -> wait.vm().equals(vm));
+    }
+
     /** Rule 10: the barrier first, then the list; what starts after the barrier needs a new permit. */
     void absenceAsked(AbsenceAsked asked, long nowNs, Out out) {
         if (!agent.local.isJoined() || !agent.replica.isRead()) {

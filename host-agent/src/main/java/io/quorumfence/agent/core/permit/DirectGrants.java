@@ -4,6 +4,7 @@ import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.RequestObservation.GrantAsked;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.record.CellRecord;
@@ -14,11 +15,14 @@ import java.util.Map;
 
 /**
  * Rule 23: grants and redeems a permit of automatic recovery for this host in one change of the record. Like any
- * redemption it waits until the host is armed (rule 12).
+ * redemption it waits until the host is armed (rule 12). Any grant waits a moment for a complete list of VMs.
  */
 final class DirectGrants {
     /** A host that is not armed by then grants an ordinary permit, which another host can still end. */
     private static final long ARMING_NS = 2_000 * Timing.MILLI;
+
+    /** The time in which a list is made. */
+    private static final long LIST_NS = 1_500 * Timing.MILLI;
 
     private record Wait(GrantAsked asked, long sinceNs, boolean deciding) {}
 
@@ -42,15 +46,26 @@ final class DirectGrants {
         return !waits.isEmpty();
     }
 
+    boolean needsArming() {
+        return isWaiting()
+                && (agent.context.keepsEndedVms() || waits.values().stream().anyMatch(wait -> isDirect(wait.asked())));
+    }
+
     void asked(GrantAsked asked, long nowNs, Out out) {
-        boolean direct = RecoveryCalls.isDirect(asked.requestId())
-                && asked.destination().equals(agent.self())
-                && agent.context.asksForEachStart();
-        if (!direct) {
+        if (rules.awaitsList(asked, nowNs)) {
+            waits.put(asked.reply(), new Wait(asked, nowNs, false));
+            out.command(new LocalCommand.ListVms(agent.nextId()));
+        } else if (!isDirect(asked)) {
             rules.asked(asked, nowNs, out);
         } else if (rules.passes(asked, nowNs, out)) {
             waits.put(asked.reply(), new Wait(asked, nowNs, false));
         }
+    }
+
+    private boolean isDirect(GrantAsked asked) {
+        return RecoveryCalls.isDirect(asked.requestId())
+                && asked.destination().equals(agent.self())
+                && agent.context.asksForEachStart();
     }
 
     void progress(long nowNs, Out out) {
@@ -63,7 +78,13 @@ final class DirectGrants {
 
     private void submit(Wait wait, long nowNs, Out out) {
         GrantAsked asked = wait.asked();
-        if (!rules.passes(asked, nowNs, out)) {
+        if (nowNs - wait.sinceNs() <= LIST_NS && rules.awaitsList(asked, nowNs)) {
+            return;
+        }
+        if (!isDirect(asked) && !agent.context.keepsEndedVms()) {
+            waits.remove(asked.reply());
+            rules.asked(asked, nowNs, out);
+        } else if (!rules.passes(asked, nowNs, out)) {
             waits.remove(asked.reply());
         } else if (agent.lease.isArmed() || !agent.policy.canArm()) {
             waits.put(asked.reply(), new Wait(asked, wait.sinceNs(), true));

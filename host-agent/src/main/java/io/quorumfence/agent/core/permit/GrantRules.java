@@ -64,6 +64,13 @@ final class GrantRules {
         Replies.answer(wanted.reply(), permit, out);
     }
 
+    /** Whether the grant would be refused for this host's incomplete list, of which the next may be complete. */
+    boolean awaitsList(GrantAsked asked, long nowNs) {
+        return !agent.context.keepsEndedVms()
+                && !isOwnListComplete()
+                && refuse(asked, nowNs).equals(Optional.of(unlisted()));
+    }
+
     private Optional<Refusal> refuse(GrantAsked asked, long nowNs) {
         if (!agent.lease.lives(nowNs)
                 || !agent.replica.isRead()
@@ -102,7 +109,7 @@ final class GrantRules {
                 : told && !permits.awaitsList(permit.id());
         return agent.disks
                 .barred(permit.vm())
-                .or(() -> told ? heldHere(permit.vm()) : Optional.empty())
+                .or(() -> told ? heldHere(permit.vm(), agent.inventory.isComplete()) : Optional.empty())
                 .or(() -> agent.record().orElseThrow().members().stream()
                         .filter(host -> !host.equals(agent.self()) && (old || !host.equals(permit.lastHost())))
                         .flatMap(host -> heldAt(permit.vm(), host).stream())
@@ -200,13 +207,25 @@ final class GrantRules {
                         "host " + host + " could not list all its VMs, so it may have this one"));
     }
 
+    /** A grant judges this host by the list in its beats, as any other host does (rule 13). */
+    private boolean isOwnListComplete() {
+        return agent.context.keepsEndedVms()
+                ? agent.inventory.isComplete()
+                : agent.inventory.published().complete();
+    }
+
     private Optional<Refusal> heldHere(VmId vm) {
+        return heldHere(vm, isOwnListComplete());
+    }
+
+    private Optional<Refusal> heldHere(VmId vm, boolean isComplete) {
         if (agent.inventory.lists(vm)) {
             return Optional.of(new Refusal(StartRefusal.VM_SEEN_ELSEWHERE, "host " + agent.self() + " lists the VM"));
         }
-        return agent.inventory.isComplete()
-                ? Optional.empty()
-                : Optional.of(new Refusal(
-                        StartRefusal.SILENT_HOST_MAY_HAVE_IT, "host " + agent.self() + " could not list its VMs"));
+        return isComplete ? Optional.empty() : Optional.of(unlisted());
+    }
+
+    private Refusal unlisted() {
+        return new Refusal(StartRefusal.SILENT_HOST_MAY_HAVE_IT, "host " + agent.self() + " could not list its VMs");
     }
 }

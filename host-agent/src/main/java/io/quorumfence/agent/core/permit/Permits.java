@@ -34,6 +34,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Decides which VM may start on this host, and ends its permit when the VM is gone. */
 public final class Permits implements PermitsView {
@@ -274,6 +276,23 @@ public final class Permits implements PermitsView {
         absences.listed(listed, nowNs, out);
         ends.listed(listed, redemptions::isRedeemedAgain, nowNs, out);
         permits.prune();
+        // Without a storage majority, the barriers tell this host that it has something to report (rule 20).
+        if (!agent.context.keepsEndedVms() && agent.replica.isRead() && agent.disks.hasStorageMajority(nowNs)) {
+            forgetEnded(out);
+        }
+    }
+
+    /** A VM without a permit here needs a new one to start, with or without its barrier (rule 10). */
+    private void forgetEnded(Out out) {
+        Set<VmId> held = agent.replica.ownPermits().stream().map(Permit::vm).collect(Collectors.toSet());
+        Predicate<VmId> hasLeft = vm -> !held.contains(vm)
+                && !hook.isStarting(vm)
+                && !absences.isAsked(vm)
+                && !beats.mayName(vm)
+                && agent.disks.barred(vm).isEmpty()
+                && agent.disks.mayStillWrite(vm).isEmpty();
+        ends.forget(hasLeft);
+        agent.barriers.dropIf(hasLeft, out);
     }
 
     /**
@@ -365,7 +384,7 @@ public final class Permits implements PermitsView {
 
     /** Whether such a start waits for the watchdog to be armed. */
     public boolean needsArming() {
-        return isRedeeming() || hook.needsArming();
+        return redemptions.isWaiting() || grants.needsArming() || hook.needsArming();
     }
 
     /** Whether the gate waits for a redemption or for an answer about a VM's absence. */

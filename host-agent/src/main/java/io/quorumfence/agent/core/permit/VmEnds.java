@@ -23,6 +23,9 @@ final class VmEnds {
     /** In the place of the number of a list: the barrier is not there yet. */
     private static final long NO_BARRIER = Long.MAX_VALUE;
 
+    /** The most that wait for a change of the record; a claim that comes to light later waits for an operator. */
+    private static final int RELEASES_MAX = 1_000;
+
     private final PermitContext agent;
     private final LocalPermits permits;
     private final Reports reports;
@@ -37,6 +40,9 @@ final class VmEnds {
     /** Ends of which libvirt spoke before this agent knew its life and the record. */
     private final Map<VmId, VmReleased> early = new LinkedHashMap<>();
 
+    /** From this version of the record on, nothing that an earlier agent proposed can be decided any more. */
+    private long settledVersion = Long.MAX_VALUE;
+
     VmEnds(PermitContext agent, LocalPermits permits, Reports reports, UnusedPermits unused) {
         this.agent = agent;
         this.permits = permits;
@@ -49,6 +55,7 @@ final class VmEnds {
         admittedNs.putAll(other.admittedNs);
         releasedNs.putAll(other.releasedNs);
         early.putAll(other.early);
+        settledVersion = other.settledVersion;
     }
 
     /**
@@ -66,6 +73,16 @@ final class VmEnds {
 
     void admitted(VmId vm, long askedNs) {
         admittedNs.put(vm, askedNs);
+    }
+
+    /** Call it only once the record was read. */
+    void forget(Predicate<VmId> hasLeft) {
+        settledVersion = Math.min(settledVersion, agent.replica.knownVersion() + 2);
+        endsFrom.keySet().removeIf(hasLeft);
+        admittedNs.keySet().removeIf(hasLeft);
+        if (agent.replica.knownVersion() >= settledVersion || releasedNs.size() > RELEASES_MAX) {
+            releasedNs.keySet().removeIf(hasLeft);
+        }
     }
 
     void progress(Out out) {

@@ -41,6 +41,9 @@ public final class RecordReplica implements RecordClient {
     /** The open permits for this host in a record; a record never changes, so they are picked out once. */
     private record OwnPermits(@Nullable CellRecord of, List<Permit> permits) {}
 
+    /** How full a version of the record is; to find that out, the record is encoded. */
+    private record Usage(long version, int room, int percent) {}
+
     private record RefreshWanted() implements Pending {}
 
     private static final Pending REFRESH = new RefreshWanted();
@@ -73,6 +76,7 @@ public final class RecordReplica implements RecordClient {
     private long readAgainNs = Timing.NEVER;
 
     private OwnPermits ownPermits = new OwnPermits(null, List.of());
+    private Usage usage = new Usage(-1, 0, 0);
 
     private RecordReplica(
             AgentContext context,
@@ -120,6 +124,7 @@ public final class RecordReplica implements RecordClient {
         twin.storeAgainNs = storeAgainNs;
         twin.readAgainNs = readAgainNs;
         twin.ownPermits = ownPermits;
+        twin.usage = usage;
         return twin;
     }
 
@@ -145,7 +150,10 @@ public final class RecordReplica implements RecordClient {
 
     /** Adds the alerts of a record that fills up, and of this host with so many VMs. */
     public void addCapacityAlerts(int vms, List<StandingAlert> alerts) {
-        capacity.addAlerts(context.self(), vms, register.percentUsed(), alerts);
+        if (usage.version() != knownVersion() || usage.room() != capacity.ballotRoom()) {
+            usage = new Usage(knownVersion(), capacity.ballotRoom(), register.percentUsed());
+        }
+        capacity.addAlerts(context.self(), vms, usage.percent(), alerts);
     }
 
     // --- the record

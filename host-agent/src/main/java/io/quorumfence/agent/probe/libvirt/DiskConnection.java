@@ -5,7 +5,6 @@ import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -64,17 +63,15 @@ public final class DiskConnection implements AutoCloseable {
         return isAlive;
     }
 
-    /** Two calls to the daemon, and one more for each paused domain. */
+    /** One call to the daemon. */
     public Map<VmId, Active> list() throws IOException {
-        return domains.call(client -> {
-            Map<VmId, Active> active = new HashMap<>(client.withDomains(
-                    LibvirtClient.ACTIVE,
-                    all -> all.collect(Collectors.toMap(one -> one.vm, one -> new Active(one.id, false, false)))));
-            for (DomainStatus paused : client.statuses(LibvirtClient.PAUSED)) {
-                active.put(paused.vm(), new Active(paused.id(), true, paused.isPaused(DomainStatus.BY_IO_ERROR)));
-            }
-            return active;
-        });
+        return domains.call(client -> client.statuses(LibvirtClient.ACTIVE)).stream()
+                .collect(Collectors.toMap(
+                        DomainStatus::vm,
+                        one -> new Active(
+                                one.id(),
+                                one.state() == DomainStatus.State.PAUSED,
+                                one.isPaused(DomainStatus.BY_IO_ERROR))));
     }
 
     /** The live definition; empty if it cannot be read, as when the VM has ended. */

@@ -4,14 +4,11 @@ import io.quorumfence.agent.host.DomainHandle;
 import io.quorumfence.agent.host.DomainStatus;
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
-import io.quorumfence.model.VmId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.libvirt.LibvirtException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +22,7 @@ final class LibvirtLink {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtLink.class);
     private static final int KEEPALIVE_INTERVAL_S = 1;
     private static final int KEEPALIVE_COUNT = 3;
+    private static final Path STATUS_FILES = Path.of("/run/libvirt/qemu");
 
     private final String uri;
     private final Libvirt libvirt;
@@ -38,13 +36,13 @@ final class LibvirtLink {
         this.changed = changed;
         libvirt = new Libvirt(uri, this::prepare);
         // A storage driver that fails or hangs must not cost the list.
-        descriptions = new Descriptions(System::nanoTime, new Libvirt(uri)::volumePath);
+        descriptions = new Descriptions(STATUS_FILES, System::nanoTime, new Libvirt(uri)::volumePath);
     }
 
     /** Lists the active domains. */
     DomainList list() {
         try {
-            DomainList list = libvirt.call(client -> client.withDomains(LibvirtClient.ACTIVE, this::describe));
+            DomainList list = libvirt.call(client -> client.withStatuses(LibvirtClient.ACTIVE, this::describe));
             if (!lastTrouble.isEmpty()) {
                 lastTrouble = "";
                 LOG.info("libvirt {} connected", uri);
@@ -73,17 +71,14 @@ final class LibvirtLink {
         client.onLifecycle((domain, event, detail) -> changed.run());
     }
 
-    private DomainList describe(Stream<DomainHandle> domains) {
-        Map<VmId, DomainHandle> named = domains.collect(Collectors.toMap(domain -> domain.vm, domain -> domain));
-        descriptions.refresh(
-                named.values().stream().collect(Collectors.toMap(domain -> domain.vm, domain -> domain.id)),
-                vm -> Objects.requireNonNull(named.get(vm)).xml());
+    private DomainList describe(Map<DomainHandle, DomainStatus> domains) {
+        descriptions.refresh(domains.keySet().stream()
+                .map(domain -> new Descriptions.Run(domain.vm, domain.name, domain.id, domain::xml))
+                .toList());
         List<DomainSeen> seen = new ArrayList<>();
-        named.forEach((vm, domain) -> {
-            // A domain that ended since the listing has no state; it stays in the list, which is the careful side.
-            DomainStatus status = domain.status();
-            seen.add(new DomainSeen(vm, domain.name, status.state().word(), status.isInFlight(), descriptions.of(vm)));
-        });
+        // A domain that has ended during the call stays in the list, which is the careful side.
+        domains.forEach((domain, status) -> seen.add(new DomainSeen(
+                domain.vm, domain.name, status.state().word(), status.isInFlight(), descriptions.of(domain.vm))));
         return new DomainList(seen, true, "");
     }
 }

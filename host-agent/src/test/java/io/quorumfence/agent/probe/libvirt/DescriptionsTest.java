@@ -2,14 +2,20 @@ package io.quorumfence.agent.probe.libvirt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DescriptionsTest {
     private static final long CALL_NS = 5_000_000;
@@ -17,7 +23,16 @@ class DescriptionsTest {
     private final List<VmId> asked = new ArrayList<>();
     private final Map<VmId, Integer> running = new LinkedHashMap<>();
     private long nowNs;
-    private final Descriptions descriptions = new Descriptions(() -> nowNs, (pool, volume) -> Optional.empty());
+    private Path statusFiles;
+    private Descriptions descriptions;
+    private Optional<String> volume = Optional.empty();
+    private final Map<VmId, String> sources = new HashMap<>();
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        statusFiles = directory;
+        descriptions = new Descriptions(directory, () -> nowNs, (pool, name) -> volume);
+    }
 
     private static VmId vm(int number) {
         return new VmId(new UUID(7, number));
@@ -25,12 +40,10 @@ class DescriptionsTest {
 
     private List<VmId> refresh() {
         asked.clear();
-        descriptions.refresh(running, vm -> {
-            nowNs += CALL_NS;
-            asked.add(vm);
-            return Optional.of(
-                    "<domain><devices><disk><source file='/" + running.get(vm) + "'/></disk></devices></domain>");
-        });
+        descriptions.refresh(running.entrySet().stream()
+                .map(run -> new Descriptions.Run(
+                        run.getKey(), run.getKey().toString(), run.getValue(), () -> xml(run.getKey())))
+                .toList());
         return List.copyOf(asked);
     }
 
@@ -58,14 +71,52 @@ class DescriptionsTest {
     }
 
     @Test
-    void aFewAreReadAnewForEachListAndWhatEndedIsForgotten() {
-        running.put(vm(1), 1);
-        running.put(vm(2), 1);
-        assertThat(refresh()).hasSize(2);
-        assertThat(refresh()).hasSize(2);
+    void readsOneUnchangedDefinitionForEachListInTurnAndForgetsWhatEnded() {
+        runAndRead(30);
 
+        for (int number = 0; number < 60; number++) {
+            assertThat(refresh()).containsExactly(vm(number % 30));
+        }
         running.remove(vm(1));
-        assertThat(refresh()).containsExactly(vm(2));
+        refresh();
         assertThat(descriptions.of(vm(1))).isEmpty();
+    }
+
+    @Test
+    void readsADefinitionAtOnceWhenLibvirtReplacesItsStatusFile() throws IOException {
+        DurableFiles.replace(statusFiles.resolve(vm(20) + ".xml"), "status");
+        runAndRead(30);
+
+        sources.put(vm(20), "<disk><source file='/overlay'/></disk>");
+        DurableFiles.replace(statusFiles.resolve(vm(20) + ".xml"), "status");
+
+        assertThat(refresh()).containsExactly(vm(20), vm(0));
+        assertThat(descriptions.of(vm(20)).orElseThrow().disks()).containsExactly("/overlay");
+        assertThat(refresh()).containsExactly(vm(1));
+    }
+
+    @Test
+    void asksAgainForAVolumeThatWasNotFound() {
+        sources.put(vm(20), "<disk type='volume'><source pool='p' volume='v'/></disk>");
+        runAndRead(30);
+
+        volume = Optional.of("/p/v");
+        refresh();
+
+        assertThat(descriptions.of(vm(20)).orElseThrow().disks()).containsExactly("/p/v");
+    }
+
+    private void runAndRead(int vms) {
+        for (int number = 0; number < vms; number++) {
+            running.put(vm(number), 1);
+        }
+        assertThat(refresh()).hasSize(vms);
+    }
+
+    private Optional<String> xml(VmId vm) {
+        nowNs += CALL_NS;
+        asked.add(vm);
+        String disk = sources.getOrDefault(vm, "<disk><source file='/" + running.get(vm) + "'/></disk>");
+        return Optional.of("<domain><devices>" + disk + "</devices></domain>");
     }
 }
