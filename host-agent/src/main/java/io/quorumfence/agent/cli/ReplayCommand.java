@@ -87,8 +87,11 @@ public final class ReplayCommand implements Callable<Integer> {
         if (report.difference().isPresent()) {
             verdict = "DIFFERENT  " + report.difference().get();
         } else if (report.processes() == 0) {
-            verdict = "UNKNOWN  the journal has no start line: it was rotated away, or an older version "
-                    + "wrote the journal";
+            verdict = "UNKNOWN  "
+                    + report.end()
+                            .filter(why -> why.contains("snapshot"))
+                            .orElse("the journal has no start line: it was rotated away, or an older version wrote "
+                                    + "the journal");
         } else {
             verdict = "SAME" + report.end().map(why -> " until " + why).orElse("");
         }

@@ -32,6 +32,10 @@ public final class AgentFacts {
         return state.replica.known();
     }
 
+    public static HostId host(AgentState state) {
+        return state.context.self();
+    }
+
     public static boolean isJoined(AgentState state) {
         return state.local.isJoined();
     }

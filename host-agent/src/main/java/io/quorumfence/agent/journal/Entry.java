@@ -13,6 +13,10 @@ record Entry(List<Line> lines, boolean needsFlush, CompletableFuture<Void> flush
         return lines.size();
     }
 
+    boolean isSnapshot() {
+        return lines.get(0) instanceof Line.Snapshot;
+    }
+
     void fail(String why) {
         flushed.completeExceptionally(new JournalLost(why));
     }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.journal;
 
+import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.journal.JournalWriter.Dropped;
 import io.quorumfence.model.event.JournalEvent;
@@ -14,8 +15,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +47,10 @@ public final class Journal implements AutoCloseable {
     private static final Entry END = new Entry(List.of(), false, new CompletableFuture<>());
 
     private final JournalWriter writer;
+    private final @Nullable DecisionArchive archive;
+    /** Set at each new file and after a gap, since a replay cannot begin there without one. */
+    private final AtomicBoolean wantsSnapshot = new AtomicBoolean();
+
     private final Repeats repeats = new Repeats();
     private final JournalAlarm alarm;
     private final BlockingQueue<Entry> queue = new LinkedBlockingQueue<>();
@@ -60,9 +67,11 @@ public final class Journal implements AutoCloseable {
     private final Thread thread;
     private volatile long busySinceNs = IDLE;
     private volatile boolean closing;
+    private volatile boolean isSnapshotQueued;
 
     private Journal(JournalSpec spec, JournalAlarm alarm) {
         this.writer = new JournalWriter(spec);
+        this.archive = spec.keepDecisions().isZero() ? null : new DecisionArchive(spec);
         this.alarm = alarm;
         this.troubles = new Troubles(alarm);
         this.thread = Threads.daemon("journal", this::run);
@@ -122,6 +131,15 @@ public final class Journal implements AutoCloseable {
     public void started(JournalStart start, long nowNs, long wallMs) {
         note(new Line.Started(start, nowNs, wallMs));
         due.release();
+    }
+
+    /** The core's state after all that was appended. Nobody may change it any more. */
+    public void reached(AgentState state, long nowNs, long wallMs) {
+        boolean isCalm = queued.get() < QUEUE_MAX / 4 && droppedEvents.get() + droppedObservations.get() == 0;
+        if (isCalm && !isSnapshotQueued && wantsSnapshot.compareAndSet(true, false)) {
+            isSnapshotQueued = true;
+            note(new Line.Snapshot(state, takeTicks(), nowNs, wallMs));
+        }
     }
 
     private List<Long> takeTicks() {
@@ -193,6 +211,9 @@ public final class Journal implements AutoCloseable {
                 writeUntilClosed();
             }
             writer.close();
+            if (archive != null) {
+                archive.close();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
@@ -224,6 +245,9 @@ public final class Journal implements AutoCloseable {
             Batch encoded = encode(batch);
             boolean written = encoded.isEmpty() || retryUntilDone(() -> write(encoded));
             queued.addAndGet(-batch.stream().mapToInt(Entry::size).sum());
+            if (batch.stream().anyMatch(Entry::isSnapshot)) {
+                isSnapshotQueued = false;
+            }
             if (!written) {
                 encoded.entries().forEach(entry -> entry.fail("the journal was closed before it could be written"));
                 return;
@@ -248,7 +272,9 @@ public final class Journal implements AutoCloseable {
             } catch (RuntimeException e) {
                 repeats.forget();
                 LOG.error("journal: lines that cannot be written", e);
-                lose(entry.needsFlush() ? droppedEvents : droppedObservations, entry.size());
+                if (!entry.isSnapshot()) { // its gap would ask for the next one
+                    lose(entry.needsFlush() ? droppedEvents : droppedObservations, entry.size());
+                }
                 entry.fail("it cannot be written: " + e.getMessage());
             }
         }
@@ -256,9 +282,18 @@ public final class Journal implements AutoCloseable {
     }
 
     private void write(Batch batch) throws IOException {
-        Dropped dropped = new Dropped(droppedEvents.get(), droppedObservations.get());
+        // A gap is noted ahead of its place, but not ahead of a snapshot, from which a replay would run into it.
+        Dropped dropped = isSnapshotQueued ? Dropped.NONE : new Dropped(droppedEvents.get(), droppedObservations.get());
         boolean flush = batch.entries().stream().anyMatch(Entry::needsFlush);
-        writer.write(batch.contents(), batch.entries().get(0).lines().get(0), dropped, flush);
+        boolean startsFile = writer.startsFile();
+        Line first = batch.entries().get(0).lines().get(0);
+        writer.write(batch.contents(), first, dropped, flush);
+        if (startsFile && archive != null) {
+            archive.makeRoom(first.wallMs());
+        }
+        if ((startsFile && !(first instanceof Line.Started)) || dropped.any()) {
+            wantsSnapshot.set(true);
+        }
         droppedEvents.addAndGet(-dropped.events());
         droppedObservations.addAndGet(-dropped.observations());
         if (queued.get() < QUEUE_MAX / 4) {

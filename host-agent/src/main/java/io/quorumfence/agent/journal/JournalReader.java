@@ -94,6 +94,6 @@ public final class JournalReader {
     @FunctionalInterface
     interface LineVisitor {
         /** The last line of a file is not whole when its newline is missing. */
-        void line(long number, byte[] line, boolean whole);
+        void line(long number, byte[] line, boolean whole) throws IOException;
     }
 }

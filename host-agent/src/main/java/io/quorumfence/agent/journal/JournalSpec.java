@@ -1,6 +1,7 @@
 package io.quorumfence.agent.journal;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -10,8 +11,10 @@ import java.util.TreeMap;
  * @param about written into the head of each file: cell, host, boot; no secrets
  * @param rotateBytes a file larger than this is followed by a new one
  * @param keepFiles how many files are kept; the oldest goes first
+ * @param keepDecisions how long decisions outlast their file, within the same room; zero for not at all
  */
-public record JournalSpec(Path directory, Map<String, String> about, long rotateBytes, int keepFiles) {
+public record JournalSpec(
+        Path directory, Map<String, String> about, long rotateBytes, int keepFiles, Duration keepDecisions) {
     private static final long DEFAULT_ROTATE_BYTES = 64L << 20;
     private static final int DEFAULT_KEEP_FILES = 16;
 
@@ -26,8 +29,12 @@ public record JournalSpec(Path directory, Map<String, String> about, long rotate
         }
     }
 
-    /** 16 files of 64 MiB. */
+    public JournalSpec(Path directory, Map<String, String> about, long rotateBytes, int keepFiles) {
+        this(directory, about, rotateBytes, keepFiles, Duration.ZERO);
+    }
+
+    /** The room of 16 files of 64 MiB, with the decisions of 90 days. */
     public static JournalSpec in(Path directory, Map<String, String> about) {
-        return new JournalSpec(directory, about, DEFAULT_ROTATE_BYTES, DEFAULT_KEEP_FILES);
+        return new JournalSpec(directory, about, DEFAULT_ROTATE_BYTES, DEFAULT_KEEP_FILES, Duration.ofDays(90));
     }
 }

@@ -115,7 +115,8 @@ final class JournalWriter implements AutoCloseable {
         }
         file = JournalFile.create(spec.directory(), chain);
         List<Path> files = JournalFiles.list(spec.directory());
-        for (int i = 0; i < files.size() - spec.keepFiles(); i++) {
+        // Otherwise the DecisionArchive deletes them.
+        for (int i = 0; spec.keepDecisions().isZero() && i < files.size() - spec.keepFiles(); i++) {
             Files.deleteIfExists(files.get(i));
         }
     }

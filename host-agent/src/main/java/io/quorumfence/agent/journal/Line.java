@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.Observation;
 import java.io.ByteArrayOutputStream;
@@ -22,6 +23,7 @@ sealed interface Line {
     String OBSERVATION = "observation";
     String START = "start";
     String TICKS = "ticks";
+    String SNAPSHOT = "snapshot";
     String SEQ = "seq";
     String PREV = "prev";
     String KIND = "kind";
@@ -46,6 +48,9 @@ sealed interface Line {
 
     /** What a process began with: from here on its lines can be replayed. */
     record Started(JournalStart start, long nowNs, long wallMs) implements Line {}
+
+    /** The core's state after the lines before this one and its ticks: a replay can begin here too. */
+    record Snapshot(AgentState state, List<Long> ticks, long nowNs, long wallMs) implements Line {}
 
     /** The head of a file or of a new writer's part of one. */
     record Opened(Map<String, String> about, long nowNs, long wallMs) implements Line {}
@@ -91,7 +96,8 @@ sealed interface Line {
             out.writeStringField(KIND, EVENT);
             writeTicks(event.ticks(), out);
             out.writeFieldName(DATA);
-            new RecordWriter(out, repeats).write(event.event(), JournalEvent.class);
+            // Whole, because a decision outlasts the lines around it.
+            new RecordWriter(out, null).write(event.event(), JournalEvent.class);
         } else if (line instanceof Observed observed) {
             out.writeStringField(KIND, OBSERVATION);
             writeTicks(observed.ticks(), out);
@@ -104,6 +110,11 @@ sealed interface Line {
             out.writeStringField(KIND, START);
             out.writeFieldName(DATA);
             new RecordWriter(out, repeats).write(started.start(), JournalStart.class);
+        } else if (line instanceof Snapshot snapshot) {
+            out.writeStringField(KIND, SNAPSHOT);
+            writeTicks(snapshot.ticks(), out);
+            out.writeFieldName(DATA);
+            out.writeTree(StateSnapshot.write(snapshot.state()));
         } else if (line instanceof Opened opened) {
             out.writeStringField(KIND, "open");
             out.writeNumberField("version", 1);

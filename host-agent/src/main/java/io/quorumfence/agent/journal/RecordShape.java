@@ -32,6 +32,7 @@ final class RecordShape {
             Class<?>[] parameters =
                     components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
             this.constructor = type.getDeclaredConstructor(parameters);
+            constructor.setAccessible(true);
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException("every record has its canonical constructor", e);
         }

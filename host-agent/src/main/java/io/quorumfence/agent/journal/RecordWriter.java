@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes any value of the model as JSON: a record as its fields, an id as text, a value of a sealed interface with the
@@ -21,17 +22,18 @@ final class RecordWriter {
 
     private final JsonGenerator out;
 
-    private final Repeats repeats;
+    /** Null for a value that refers to no other line. */
+    private final @Nullable Repeats repeats;
 
-    RecordWriter(JsonGenerator out, Repeats repeats) {
+    RecordWriter(JsonGenerator out, @Nullable Repeats repeats) {
         this.out = out;
         this.repeats = repeats;
     }
 
     /** @param declared the type as the reader will know it: it decides whether the name has to be written */
     void write(Object value, Type declared) throws IOException {
-        if (Repeats.isLarge(value)) {
-            writeLarge(value, declared);
+        if (repeats != null && Repeats.isLarge(value)) {
+            writeLarge(value, declared, repeats);
         } else if (value instanceof Record record) {
             writeRecord(record, declared);
         } else if (value instanceof Optional<?> optional) {
@@ -53,14 +55,14 @@ final class RecordWriter {
         }
     }
 
-    private void writeLarge(Object value, Type declared) throws IOException {
+    private void writeLarge(Object value, Type declared, Repeats repeats) throws IOException {
         OptionalLong number = repeats.numberOf(value);
         out.writeStartObject();
         if (number.isPresent()) {
             out.writeNumberField(Repeats.SAME, number.getAsLong());
         } else {
             if (value instanceof List<?> list) {
-                writeItems(list, argument(declared, 0));
+                writeItems(list, argument(declared, 0), repeats);
             } else {
                 writeFields((Record) value, declared);
             }
@@ -69,7 +71,7 @@ final class RecordWriter {
         out.writeEndObject();
     }
 
-    private void writeItems(List<?> list, Type itemType) throws IOException {
+    private void writeItems(List<?> list, Type itemType, Repeats repeats) throws IOException {
         // An element that is written as an array could be taken for a run.
         Optional<Repeats.Numbered> like = list.get(0) instanceof Record ? repeats.like(list) : Optional.empty();
         List<?> base = like.isPresent() ? like.get().list() : List.of();

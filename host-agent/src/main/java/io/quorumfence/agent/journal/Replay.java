@@ -1,22 +1,25 @@
 package io.quorumfence.agent.journal;
 
 import io.quorumfence.agent.core.AgentCore;
+import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a journal's observations through the decision core again and compares what it decides with what the journal says
- * was decided. A process is replayed from its start line on; from a gap on nothing is known, until the next process.
- * One object for one journal.
+ * was decided. A process is replayed from its start line on, or from a snapshot where that is gone; from a gap on
+ * nothing is known, until the next of either. One object for one journal.
  */
 public final class Replay {
     private static final Observation TICK = new LocalObservation.Ticked();
@@ -42,7 +45,7 @@ public final class Replay {
     public record Decision(long nowNs, JournalEvent event) {}
 
     /**
-     * @param processes how many were replayed from their start on
+     * @param processes how many were replayed from their start or a snapshot on
      * @param skipped lines that could not be replayed: before a start line, or behind a gap
      * @param difference the first one, with its place; the replay ended there
      * @param end why the last process was not replayed to its last line, though nothing differed
@@ -94,6 +97,10 @@ public final class Replay {
             stop("a gap at line " + line.seq());
         }
         AgentState now = state;
+        if (now == null && line.kind().equals(Line.SNAPSHOT)) {
+            resume(line);
+            return;
+        }
         if (now == null) {
             skipped++;
             return;
@@ -128,6 +135,21 @@ public final class Replay {
         processes++;
     }
 
+    private void resume(JournalLine line) {
+        try {
+            AgentState found = StateSnapshot.read(Line.parse(line.text().getBytes(StandardCharsets.UTF_8))
+                    .orElseThrow()
+                    .path(Line.DATA));
+            host = AgentFacts.host(found).value();
+            state = found;
+            end = null;
+            processes++;
+        } catch (RuntimeException e) {
+            skipped++;
+            stop("the snapshot in line " + line.seq() + " is damaged, or another release wrote it: " + Causes.of(e));
+        }
+    }
+
     private void stop(String why) {
         state = null;
         expected.clear();
@@ -139,7 +161,7 @@ public final class Replay {
             step(line.observation().get(), line.nowNs(), line.seq());
         } else if (line.event().isPresent()) {
             confirm(new Decision(line.nowNs(), line.event().get()), line.seq());
-        } else if (!line.kind().equals("open") && !line.kind().equals("ticks")) {
+        } else if (!Set.of("open", Line.TICKS, Line.SNAPSHOT).contains(line.kind())) {
             stop("line " + line.seq() + " is of a kind that this version does not know");
         }
     }

@@ -50,11 +50,12 @@ record ReportPart(String file, String command, int codeMax) {
             }""".formatted(Redaction.SECRET_MIN, Redaction.HIDDEN);
 
     static List<ReportPart> ofAgent(String journal) {
+        String grep = "grep -ahF -e '\"kind\":\"event\"' -e '\"kind\":\"gap\"' -- " + Scripts.quoted(journal);
         return List.of(
                 new ReportPart(
                         "journal.jsonl",
-                        "grep -ahF -e '\"kind\":\"event\"' -e '\"kind\":\"gap\"' -- " + Scripts.quoted(journal)
-                                + "/journal-*.jsonl",
+                        // There is no archive of decisions until the first file is deleted.
+                        "%1$s/decisions/journal-*.jsonl 2>/dev/null; %1$s/journal-*.jsonl".formatted(grep),
                         1),
                 new ReportPart("agent-status.json", "qf-agent report --agent-status", 0),
                 new ReportPart("doctor.txt", "QF_DOCTOR_LOCAL=1 qf-agent doctor", 2));

@@ -171,6 +171,7 @@ public final class AgentLoop {
             movedNs = nowNs;
 
             gate.append(step.events(), nowNs);
+            log.reached(step.next(), nowNs);
             step.commands().forEach(this::dispatch);
         } catch (Throwable e) { // a stack that overflows, too: an agent that lives and does nothing loses its lease
             LOG.error("internal error while handling {}; the agent exits so that systemd restarts it", observation, e);

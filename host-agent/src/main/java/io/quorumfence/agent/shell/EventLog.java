@@ -1,11 +1,12 @@
 package io.quorumfence.agent.shell;
 
+import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.Observation;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Where decisions are kept before they take effect. Both methods return at once, on any thread. */
+/** Where decisions are kept before they take effect. All methods return at once, on any thread. */
 public interface EventLog {
 
     /** Completes when the events are kept, on disk or on tmpfs; exceptionally when they could not be. */
@@ -16,4 +17,7 @@ public interface EventLog {
 
     /** Keeps what the core took in, batched and without a flush; may drop under pressure, leaving a marked gap. */
     void observed(Observation observation, long nowNs);
+
+    /** Offers the state after a step and its events, of which a few are kept. */
+    default void reached(AgentState state, long nowNs) {}
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.telemetry;
 
 import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.journal.Journal;
 import io.quorumfence.agent.journal.JournalSpec;
 import io.quorumfence.agent.journal.JournalStart;
@@ -75,6 +76,11 @@ public final class JournalLog implements EventLog {
         long wallMs = System.currentTimeMillis();
         withheld.note(events, wallMs);
         return spare.keep(events, nowNs, wallMs, journal.append(events, nowNs, wallMs));
+    }
+
+    @Override
+    public void reached(AgentState state, long nowNs) {
+        journal.reached(state, nowNs, System.currentTimeMillis());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorumfence.sim.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.core.BootFacts;
@@ -28,7 +29,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +45,9 @@ class ReplayTest {
 
     private final Map<String, Journal> journals = new HashMap<>();
     private final Map<String, List<JournalEvent>> decided = new HashMap<>();
+
+    private Function<Path, JournalSpec> spec = path -> JournalSpec.in(path, Map.of());
+    private int backlogMax = 1_000;
 
     private final SimTap tap = new SimTap() {
         @Override
@@ -58,9 +64,10 @@ class ReplayTest {
                 journal.observe(observation, nowNs, 0);
             }
             journal.append(step.events(), nowNs, 0);
+            journal.reached(step.next(), nowNs, 0);
             decided.computeIfAbsent(host.id.value(), id -> new ArrayList<>()).addAll(step.events());
             // The simulated cell is quicker than any disk; a production agent is not.
-            while (journal.backlog() > 1_000) {
+            while (journal.backlog() > backlogMax) {
                 Thread.onSpinWait();
             }
         }
@@ -68,7 +75,7 @@ class ReplayTest {
 
     private Journal journal(SimHost host) {
         return journals.computeIfAbsent(
-                host.id.value(), id -> Journal.start(JournalSpec.in(directory.resolve(id), Map.of()), new Silent()));
+                host.id.value(), id -> Journal.start(spec.apply(directory.resolve(id)), new Silent()));
     }
 
     private record Silent() implements JournalAlarm {
@@ -85,6 +92,7 @@ class ReplayTest {
         SimCell cell =
                 new SimCell(SimCellTest.configs(3, 3, WatchdogKind.FIFO_LAB, SelfFenceAction.STOP_VMS), seed, false);
         cell.tap = tap;
+        cell.copying = true;
         cell.powerOnAll();
         cell.run(8_000);
         cell.host(0).adopt(new VmId(new UUID(7, 7)));
@@ -158,6 +166,58 @@ class ReplayTest {
         assertThat(report.difference()).isEmpty();
         assertThat(report.gaps()).isEqualTo(1);
         assertThat(report.processes()).isEqualTo(2); // the agent was restarted: that part is replayed again
+    }
+
+    /** Small files put a snapshot at each stage of the incident. */
+    @Test
+    void aReplayThatBeginsInAnyFileMakesTheRemainingDecisions() throws IOException {
+        spec = path -> new JournalSpec(path, Map.of(), 100_000, 1_000);
+        backlogMax = 20;
+        runAnIncident(42);
+
+        int resumed = 0;
+        for (String host : decided.keySet()) {
+            List<Path> files = files(host);
+            for (Path oldest : files.subList(0, files.size() - 2)) {
+                Files.delete(oldest);
+                List<JournalEvent> again = new ArrayList<>();
+                Replay.Report report = Replay.of(directory.resolve(host), decision -> again.add(decision.event()));
+
+                assertThat(report.difference()).isEmpty();
+                assertThat(report.end()).isEmpty();
+                assertThat(report.host()).isEqualTo(host);
+                assertThat(report.skipped()).isLessThan(100);
+                List<JournalEvent> all = Objects.requireNonNull(decided.get(host));
+                assertThat(again).isEqualTo(all.subList(all.size() - again.size(), all.size()));
+                resumed += again.stream().anyMatch(JournalEvent.ClaimSeen.class::isInstance) ? 1 : 0;
+            }
+        }
+        assertThat(resumed).isGreaterThan(5);
+    }
+
+    @Test
+    void aSnapshotOfAnotherReleaseOrWithAForeignClassIsRefused() throws IOException {
+        spec = path -> new JournalSpec(path, Map.of(), 500_000, 1_000);
+        backlogMax = 20;
+        runAnIncident(42);
+        Path file = files("h3").get(1);
+        String text = Files.readString(file);
+        assertThat(Replay.of(file, decision -> {}).processes()).isEqualTo(1);
+
+        Map.of(
+                        text.replace("\"hookTrouble\":", "\"renamed\":"), "AgentContext has other fields",
+                        text.replace("agent.core.host.Awake", "agent.journal.Repeats"), "cannot hold")
+                .forEach((changed, why) -> {
+                    Replay.Report report = assertDoesNotThrow(() -> Replay.of(Files.writeString(file, changed), any -> {}));
+                    assertThat(report.processes()).isZero();
+                    assertThat(report.end().orElseThrow()).contains("another release wrote it", why);
+                });
+    }
+
+    private List<Path> files(String host) throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve(host))) {
+            return files.sorted().toList();
+        }
     }
 
     private Path onlyFile(String host) throws IOException {

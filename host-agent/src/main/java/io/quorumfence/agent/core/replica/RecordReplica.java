@@ -19,6 +19,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.StorageObservation;
+import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.BlockRoom;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,16 @@ public final class RecordReplica implements RecordClient {
     private record Usage(long version, int room, int percent) {}
 
     private record RefreshWanted() implements Pending {}
+
+    /** No lambda, because a snapshot in the journal could not name that. */
+    private enum BlockSize implements ToIntFunction<BallotBlock> {
+        AS_STORED;
+
+        @Override
+        public int applyAsInt(BallotBlock block) {
+            return StorageBlocks.bytesOf(block);
+        }
+    }
 
     private static final Pending REFRESH = new RefreshWanted();
 
@@ -105,7 +117,7 @@ public final class RecordReplica implements RecordClient {
                         context.self(),
                         context.hosts(),
                         context.config().storageIds(),
-                        BlockRoom.unknown(StorageBlocks::bytesOf)),
+                        BlockRoom.unknown(BlockSize.AS_STORED)),
                 new Tidings(),
                 new FirstSights());
         started.resume();
