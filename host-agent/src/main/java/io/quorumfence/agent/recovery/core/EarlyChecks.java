@@ -41,13 +41,14 @@ public final class EarlyChecks<T> {
                 .removeIf(one -> nowNs - one.sinceNs() > VALID_NS
                         || (one.entry().vm().equals(asked.vm())
                                 && !one.request().equals(asked.requestId())));
-        boolean isProven = RecoveryCalls.isDirect(asked.requestId())
+        if (RecoveryCalls.isDirect(asked.requestId())
                 && asked.destination().equals(self)
-                && asked.basis() instanceof PermitBasis.ProvenClaim;
-        if (isProven && begun.size() < AT_ONCE && !begun.containsKey(asked.vm())) {
+                && asked.basis() instanceof PermitBasis.ProvenClaim proof
+                && begun.size() < AT_ONCE
+                && !begun.containsKey(asked.vm())) {
             starter.unordered(asked.vm())
                     .filter(entry -> entry.at().host().equals(asked.lastHost()))
-                    .ifPresent(entry -> starter.checkOf(entry)
+                    .ifPresent(entry -> starter.checkOf(entry, Optional.of(proof.token()))
                             .map(begin)
                             .ifPresent(handle ->
                                     begun.put(asked.vm(), new Begun<>(asked.requestId(), entry, nowNs, handle))));

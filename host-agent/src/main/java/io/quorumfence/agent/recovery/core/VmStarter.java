@@ -2,7 +2,9 @@ package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.message.Markers;
@@ -50,6 +52,7 @@ public final class VmStarter {
         final Definition definition;
         final Set<String> ejected = new HashSet<>();
         int redemptions;
+        Optional<FenceToken> proof = Optional.empty();
 
         /** Null unless an operator starts a stopped VM. */
         StoredVm.@Nullable Copy copy;
@@ -111,6 +114,7 @@ public final class VmStarter {
             return new Receipt(false, "other starts are under way");
         }
         take(order.permit());
+        job.proof = cell.record().flatMap(known -> known.permit(order.permit())).flatMap(Permit::claim);
         byPermit.put(order.permit(), job);
         return Receipt.ACCEPTED;
     }
@@ -151,16 +155,19 @@ public final class VmStarter {
 
     /** The adapter has connected to the hypervisor: nothing may wait between the redemption and the start. */
     public StartStep begin(Start order) {
-        return checkOf(entryOf(order)).map(StartStep.class::cast).orElse(new StartStep.Redeem(0));
+        return checkOf(entryOf(order), job(order).proof)
+                .map(StartStep.class::cast)
+                .orElse(new StartStep.Redeem(0));
     }
 
-    Optional<StartStep.Check> checkOf(VmEntry entry) {
+    Optional<StartStep.Check> checkOf(VmEntry entry, Optional<FenceToken> proof) {
         return Optional.ofNullable(entry.machine())
                 .map(machine -> new StartStep.Check(
                         machine.parts(),
                         Stream.concat(machine.leftovers().stream(), disks.refusedClones(entry))
                                 .toList(),
-                        catalog.entries().diskUsers().needs()));
+                        catalog.entries().diskUsers().needs(),
+                        proof));
     }
 
     VmEntry entryOf(Start order) {

@@ -156,7 +156,7 @@ class DiskGuardTest {
 
         peer.core.fetched(CoreHost.H2, host.core.catalog().entries().since(0));
 
-        assertThat(peer.starter.checkOf(vm).orElseThrow().leftovers())
+        assertThat(peer.starter.checkOf(vm, Optional.empty()).orElseThrow().leftovers())
                 .containsExactly(new Machine.Leftover("/clone", Machine.Leftover.WHILE_EMPTY));
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class VmStarterTest {
     private static final HostAction END_PERMIT = new HostAction.EndPermit(PERMIT);
 
-    private static final PermitBasis PROOF = new PermitBasis.ProvenClaim(new FenceToken(1));
+    private static final PermitBasis.ProvenClaim PROOF = new PermitBasis.ProvenClaim(new FenceToken(1));
 
     private final CoreHost host = CoreHost.runningTheVm();
     private final VmStarter starter = host.starter;
@@ -63,7 +63,7 @@ class VmStarterTest {
         EarlyChecks<String> early = new EarlyChecks<>(CoreHost.H1);
         String request = RecoveryCalls.REQUEST_PREFIX + "1" + RecoveryCalls.DIRECT_SUFFIX;
         GrantAsked asked = new GrantAsked(new ReplyId(1), request, CoreHost.VM, CoreHost.H1, CoreHost.H1, basis, 1_000);
-        early.asked(asked, starter, check -> "begun", host.nowNs);
+        early.asked(asked, starter, check -> "begun after claim " + check.proof().orElseThrow(), host.nowNs);
         meanwhile.run();
         RecoveryCalls.Start order = host.order();
         starter.order(order, host.cell());
@@ -74,7 +74,7 @@ class VmStarterTest {
 
     @Test
     void usesTheCheckThatBeganWithTheRequestForThePermit() {
-        assertThat(earlyCheck(PROOF, () -> {})).contains("begun");
+        assertThat(earlyCheck(PROOF, () -> {})).contains("begun after claim " + PROOF.token());
     }
 
     @Test
