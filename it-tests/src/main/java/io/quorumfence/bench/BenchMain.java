@@ -14,12 +14,12 @@ public final class BenchMain {
     @Command(
             name = "bench",
             description = "Measurements, on real hosts and of the simulator; one JSON object a line.",
+            footer = "qf bench full-hosts --help describes one more, on three hosts that are full of VMs.",
             subcommands = {
                 DisksBench.class,
                 FailoverBench.class,
                 LatencyBench.class,
                 RequestsBench.class,
-                RestBench.class,
                 HangBench.class,
                 HookBench.class,
                 GateRateBench.class,

@@ -10,7 +10,7 @@ import java.util.List;
 final class UnitOptions {
     private UnitOptions() {}
 
-    /** The {@code -X} options of ExecStart, without the class archive, whose path is the package's. */
+    /** The JVM's tuning in ExecStart, without the class archive, whose path is the package's. */
     static List<String> of(Path unit) {
         try {
             return Files.readString(unit)
@@ -18,7 +18,8 @@ final class UnitOptions {
                     .lines()
                     .filter(line -> line.startsWith("ExecStart="))
                     .flatMap(line -> Arrays.stream(line.split("\\s+")))
-                    .filter(word -> word.startsWith("-X") && !word.startsWith("-XX:SharedArchiveFile="))
+                    .filter(word -> word.startsWith("-X") || word.startsWith("-Djdk."))
+                    .filter(word -> !word.startsWith("-XX:SharedArchiveFile="))
                     .toList();
         } catch (IOException e) {
             throw new LabException("cannot read " + unit + ": " + e.getMessage(), e);

@@ -1,0 +1,116 @@
+"""What a cell costs while nothing happens, and what its hook adds to a start."""
+import re
+import statistics
+import time
+from collections import Counter, defaultdict
+from collections.abc import Callable
+from pathlib import Path
+
+from cell import COORDINATORS, HOSTS, Cell, Figures, read
+from guests import Guests
+
+PROGRAMS = {"qf-lane": "children", "qf-keeper": "children", "qf-stand-in": "children", "libvirtd": "libvirtd",
+            "corosync": "pacemaker", "pacemaker": "pacemaker"}
+HOOK_STARTS = 5
+
+
+def ticks(process: str | Path) -> tuple[int, int]:
+    """Its own, and those of its children that have ended. One a second is a percent of a core."""
+    fields = read(f"{process}/stat").rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12]), int(fields[13]) + int(fields[14])) if fields else (0, 0)
+
+
+def spent(cell: Cell, group: str) -> Counter[str]:
+    found: Counter[str] = Counter()
+    for pid, name in cell.processes(group).items():
+        for program, kind in PROGRAMS.items():
+            if name.startswith(program):
+                found[kind] += sum(ticks(f"/proc/{pid}"))
+    for pid in cell.jvms(group)[:1]:
+        own, children = ticks(f"/proc/{pid}")
+        found.update({"agent" if group in HOSTS else "coordinator": own, "children": children})
+        for thread in Path(f"/proc/{pid}/task").glob("*"):
+            if "CompilerThre" in read(thread / "comm"):
+                found[f"jit {thread.name}"] = ticks(thread)[0]
+    return found
+
+
+def meter(cell: Cell, groups: list[str]) -> Callable[[], Counter[str]]:
+    """The result gives the ticks of these groups since now. The JVMs' compilers count apart; they come and go."""
+    before = {group: spent(cell, group) for group in groups}
+
+    def since() -> Counter[str]:
+        total: Counter[str] = Counter()
+        for group in groups:
+            for kind, count in spent(cell, group).items():
+                total[kind.split()[0]] += count - before[group][kind]
+                if kind.startswith("jit"):
+                    total["agent" if group in HOSTS else "coordinator"] -= count - before[group][kind]
+        return total
+
+    return since
+
+
+def cpu_percent(cell: Cell, groups: list[str], seconds: float) -> dict[str, float]:
+    began, since = time.monotonic(), meter(cell, groups)
+    time.sleep(seconds)
+    return {kind: count / (time.monotonic() - began) for kind, count in since().items()}
+
+
+def resident_mib(cell: Cell, groups: list[str]) -> float:
+    sizes = [int(re.findall(r"VmRSS:\s+(\d+)", read(f"/proc/{cell.jvms(group)[0]}/status"))[0]) for group in groups]
+    return round(statistics.mean(sizes) / 1024, 1)
+
+
+def traced(cell: Cell, filters: str, work: Callable[[], object]) -> str:
+    """What libvirtd on h1 logs meanwhile."""
+    admin = "virt-admin -c libvirtd:///system 'daemon-log-outputs {}; daemon-log-filters \"{}\"'"
+    log = cell.lab / "boxes/h1/log/trace"
+    log.unlink(missing_ok=True)
+    cell.inside("h1", admin.format("1:file:/var/log/qf/trace", filters))
+    try:
+        work()
+    finally:
+        cell.inside("h1", admin.format("3:file:/var/log/qf/libvirtd.log", ""))
+    return read(log)
+
+
+def idle(cell: Cell, settle: float, seconds: float, profiles: bool) -> Figures:
+    """The trace and the profiles cost something, so h1 and coord3 do not count for CPU and memory."""
+    hosts, coordinators, profiled = HOSTS[1:], COORDINATORS[:2], ["h1", "coord3"] if profiles else []
+    for group in profiled:
+        cell.start_profile(group)
+    time.sleep(settle)
+    cpu: dict[str, float] = {}
+    log = traced(cell, "1:daemon.remote", lambda: cpu.update(cpu_percent(cell, hosts + coordinators, seconds)))
+    calls = Counter(re.findall(r"Dispatch(\w+)Helper", log))
+    figures = {"cpuPercent": {kind: round(percent / len(hosts), 2) for kind, percent in cpu.items()},
+               "agentMiB": resident_mib(cell, hosts), "coordinatorMiB": resident_mib(cell, coordinators),
+               "callsPerSecond": round(calls.total() / seconds, 1), "calls": dict(calls.most_common(12)),
+               "seconds": seconds, "verdict": cell.status()["verdict"]}
+    for group in profiled:
+        cell.save_profile(group, "idle")
+    return figures
+
+
+def hook(cell: Cell, guests: Guests, vm: str) -> Figures:
+    """Sums libvirt's calls of the hook for each start of one VM on h1."""
+    def starts() -> None:
+        for _ in range(HOOK_STARTS):
+            cell.inside("h1", f"virsh destroy {vm}; sleep 1.5; virsh start {vm}")
+
+    try:
+        log = traced(cell, "1:util.command", starts)
+    finally:
+        guests.fill({"h1": [vm]})
+    begun: dict[str, tuple[str, float]] = {}
+    took: dict[str, list[float]] = defaultdict(list)
+    for hour, minute, second, thread, text in re.findall(r"(?m)^\S+ (\d+):(\d+):([\d.]+)\S* (\d+): (.*)", log):
+        at = int(hour) * 3600 + int(minute) * 60 + float(second)
+        if call := re.search(r"About to run.*hooks/qemu \S+ (prepare|start|started) ", text):
+            begun[thread] = call[1], at
+        elif "Result " in text and thread in begun:
+            operation, since = begun.pop(thread)
+            took[operation].append((at - since) % 86400)
+    sums = [round(1000 * sum(calls)) for calls in zip(*took.values())]
+    return {"medianMs": statistics.median(sums), "ms": sums}

@@ -1,0 +1,175 @@
+"""Cuts the power of h1, again and again, and follows its VMs to the other hosts."""
+import os
+import re
+import time
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from threading import Event
+
+from cell import COORDINATORS, HOSTS, Cell, Figures, each, read, until
+from costs import cpu_percent, meter
+from guests import Guests, Places, names, uuid_of
+
+SURVIVORS = HOSTS[1:]
+# The default throttle for each destination.
+AT_ONCE = 10
+# All coordinators ask for each VM, and all but one are refused so.
+RACES = {"permit-exists", "vm-seen-elsewhere", "host-alive"}
+
+
+class Failovers:
+    def __init__(self, cell: Cell, guests: Guests, count: int, profiles: bool) -> None:
+        self.cell = cell
+        self.guests = guests
+        self.profiled = ["h2", "coord3"] if profiles else []
+        self.rounds = 0
+        self.vms = names("h1", count)
+        self.moved: Places = {}
+
+    def refill(self) -> None:
+        """Replaces the VMs that have moved by new ones on h1, so that each round begins alike."""
+        self.cell.power_on("h1")
+        if self.rounds:
+            self.guests.delete({"h1": self.vms, **self.moved})
+            self.moved = {}
+            self.vms = names(f"h1r{self.rounds}", len(self.vms))
+        self.cell.await_hosts()
+        self.guests.fill({"h1": self.vms})
+
+    def plain(self) -> Figures:
+        self.refill()
+        return self.measure("failover")
+
+    def beside_foreign_images(self, count: int) -> Figures:
+        self.refill()
+        files = [self.guests.storage / f"foreign{number}.qcow2" for number in range(count)]
+        try:
+            for file in files:
+                file.write_bytes(self.guests.image[:4096])
+                os.truncate(file, len(self.guests.image))
+            return {"images": count, **self.measure("foreign")}
+        finally:
+            for file in files:
+                file.unlink(missing_ok=True)
+
+    def with_deleted_vms(self, count: int) -> Figures:
+        """Gives each host's catalog so many copies of a deleted VM's entry, as years of uptime would."""
+        entry = self.deleted_entry("model")
+        self.cell.keep_agents_down(True)
+        for host in HOSTS:
+            folder = next((self.cell.lab / f"boxes/{host}/disk/var-lib-quorumfence/vm-catalog").glob("lab-*"))
+            for name in names("gone", count):
+                (folder / f"vm-{uuid_of(name)}.json").write_text(
+                    entry.replace(uuid_of("model"), uuid_of(name)).replace('"model"', f'"{name}"')
+                    .replace("/model-", f"/{name}-"))
+        self.cell.keep_agents_down(False)
+        self.refill()
+        return {"deleted": count, "left": len(list(folder.glob("vm-*"))), **self.measure("deleted")}
+
+    def deleted_entry(self, name: str) -> str:
+        """The last form of its file, which the agent may remove."""
+        folder = next((self.cell.lab / "boxes/h2/disk/var-lib-quorumfence/vm-catalog").glob("lab-*"))
+        file = folder / f"vm-{uuid_of(name)}.json"
+        self.guests.fill({"h2": [name]})
+        until("the catalog has a new VM", file.exists, 30)
+        self.guests.virsh({"h2": [name]}, "destroy {}", 1)
+        until("the catalog has a stop", lambda: "STOPPED" in read(file), 30)
+        entry = read(file)
+        self.guests.delete({"h2": [name]})
+        for _ in range(30):
+            entry = read(file) or entry
+            time.sleep(0.1)
+        return entry
+
+    def await_calm(self) -> None:
+        def is_calm() -> bool:
+            status = self.cell.status()
+            listed = {vm["name"] for vm in self.cell.get("/v1/recovery")["cells"][0]["vms"] if vm["state"] == "running"}
+            cpu = cpu_percent(self.cell, HOSTS + COORDINATORS, 2)
+            return status["verdict"] == "healthy" and listed >= set(self.vms) and sum(cpu.values()) - cpu.get("jit", 0) < 90
+
+        until("the cell is healthy and calm", is_calm, 150)
+
+    def measure(self, label: str) -> Figures:
+        self.await_calm()
+        for group in self.profiled:
+            self.cell.start_profile(group)
+        logs = [self.cell.lab / f"boxes/{host}/log/agent.log" for host in SURVIVORS]
+        logs += [self.cell.lab / one / "coordinator.log" for one in COORDINATORS]
+        sizes, cpu = [len(read(log)) for log in logs], meter(self.cell, SURVIVORS + COORDINATORS)
+        self.rounds += 1
+        cut_ms, is_over = round(1000 * time.time()), Event()
+        self.cell.box("power-off", "h1")
+        with ThreadPoolExecutor(1) as pool:
+            watch = pool.submit(self.watch, is_over)
+            try:
+                arrivals = self.arrivals({host: self.vms for host in SURVIVORS})
+                used = cpu()
+                until("status shows the VMs", lambda: self.cell.status()["vmCounts"]["restarting"] == 0, 60)
+                time.sleep(3)
+            finally:
+                is_over.set()
+        for group in self.profiled:
+            self.cell.save_profile(group, label)
+        events = {kind: self.cell.get(f"/v1/events?limit=1000&kind={kind}&sinceMs={cut_ms}")["events"]
+                  for kind in ("fenced", "vm-down", "start-failed", "vm-ended", "alert")}
+        proof = min(event["atMs"] for event in events["fenced"]) / 1000
+        text = "".join(read(log)[size:] for log, size in zip(logs, sizes))
+        most_down, alerts = watch.result()
+        alerts.update(code for event in events["alert"] for code in re.findall(r"\[([\w-]+)\]$", event["text"]))
+        return {"seconds": round(max(arrivals) - proof, 1), "proofSeconds": round(proof - cut_ms / 1000, 1),
+                "arrivals": [round(at - proof, 1) for at in arrivals],
+                "destinations": {host: len(vms) for host, vms in self.moved.items()},
+                "cpuSeconds": {kind: count / 100 for kind, count in used.items()},
+                "crashes": max(text.count("has crashed"), sum("crashed" in one["text"] for one in events["vm-ended"])),
+                "mostDown": most_down, "downReports": len(events["vm-down"]),
+                "failedStarts": len(events["start-failed"]), "alerts": sorted(alerts),
+                "refusals": Counter(code for code in re.findall(r"\] REFUSE ([\w-]+)", text) if code not in RACES)}
+
+    def arrivals(self, places: Places) -> list[float]:
+        """Waits until each VM runs on one of its hosts, and notes which. Returns the times."""
+        times: list[float] = []
+        self.moved = {host: [] for host in places}
+
+        def look() -> bool:
+            for host, vms in places.items():
+                for name in set(vms).difference(*self.moved.values()):
+                    if self.guests.runs(host, name):
+                        self.moved[host].append(name)
+                        times.append(time.time())
+            return len(times) == len(self.vms)
+
+        until("all VMs run again", look, 90 + 2 * len(self.vms), 0.2)
+        return times
+
+    def watch(self, is_over: Event) -> tuple[int, set[str]]:
+        """The most VMs that a status has shown as down, and all its alerts."""
+        most_down, alerts, turn = 0, set(), 0
+        while not is_over.wait(1):
+            turn += 1
+            try:
+                status = self.cell.status(COORDINATORS[turn % 3])
+                most_down = max(most_down, status["vmCounts"]["down"])
+                alerts |= {alert["code"] for alert in status["alerts"]}
+            except OSError:
+                alerts.add("(no status)")
+        return most_down, alerts
+
+    def stop_product(self) -> None:
+        self.cell.keep_agents_down(True)
+        each(self.cell.end_jvm, COORDINATORS)
+        for host in HOSTS:
+            (self.cell.lab / f"boxes/{host}/disk/etc-libvirt/hooks/qemu").unlink(missing_ok=True)
+
+    def virsh(self) -> Figures:
+        """Starts the VMs of the last round again where they are, without agents, coordinators or hook."""
+        places = self.moved
+        if sum(map(len, places.values())) != len(self.vms):
+            raise RuntimeError("the last failover was not completed")
+        self.stop_product()
+        self.guests.virsh(places, "destroy {}", AT_ONCE)
+        with ThreadPoolExecutor(1) as pool:
+            began = time.time()
+            starts = pool.submit(self.guests.virsh, places, "start {}", AT_ONCE)
+            seconds = max(self.arrivals(places)) - began
+        return {"seconds": round(seconds, 1), "atOnce": AT_ONCE, "errors": starts.result()[-300:]}
