@@ -86,7 +86,8 @@ class Failovers:
             status = self.cell.status()
             listed = {vm["name"] for vm in self.cell.get("/v1/recovery")["cells"][0]["vms"] if vm["state"] == "running"}
             cpu = cpu_percent(self.cell, HOSTS + COORDINATORS, 2)
-            return status["verdict"] == "healthy" and listed >= set(self.vms) and sum(cpu.values()) - cpu.get("jit", 0) < 90
+            cpu.pop("jit", None)
+            return status["verdict"] == "healthy" and listed >= set(self.vms) and sum(cpu.values()) < 90
 
         until("the cell is healthy and calm", is_calm, 150)
 

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 /** Tells whether a result has to be computed again, by what it was computed from. One thread owns it. */
 public final class Inputs {
     /** No result lasts longer. That bounds the effect of what the inputs round off, such as a host's free memory. */
-    private static final long KEPT_NS = TimeUnit.SECONDS.toNanos(15);
+    private static final long KEPT_NS = TimeUnit.MINUTES.toNanos(1);
 
     private List<?> values = List.of();
     private long version;

@@ -65,7 +65,7 @@ class LossPlansTest {
         rig.host(PlannerRig.H2, 4_096, 4_000, 0);
         rig.run(3);
         rig.host(PlannerRig.H2, 4_096, 3_999, 0);
-        rig.run(18);
+        rig.run(63);
         assertThat(rig.outlook(vm).code()).isEqualTo(VmOutlook.AT_RISK);
 
         rig.host(PlannerRig.H2, 4_096, 4_096, 0);
