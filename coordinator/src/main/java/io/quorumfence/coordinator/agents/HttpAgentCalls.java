@@ -99,7 +99,7 @@ public final class HttpAgentCalls implements AgentCalls {
     public Future<AgentReport> status(AgentAddress agent) {
         long startedNs = clockNs.getAsLong();
         KnownParts.Poll poll =
-                parts.computeIfAbsent(agent.cell(), cell -> new KnownParts()).poll();
+                parts.computeIfAbsent(agent.cell(), cell -> new KnownParts()).poll(agent.host());
         return route(agent)
                 .read(address -> request(agent, address, HttpMethod.GET, "/v1/status", limits.statusMs())
                         .putHeader(StatusParts.HEADER, poll.header())

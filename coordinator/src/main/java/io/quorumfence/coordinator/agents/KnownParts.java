@@ -6,6 +6,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmList;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.StatusMessage;
 import io.quorumfence.wire.api.StatusParts;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,39 +14,52 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link StatusParts} that the agents of one cell have sent lately. Belongs to one event loop. */
 final class KnownParts {
     /** All parts of the largest cell, and few enough for a request's header. */
     private static final int KEPT = 448;
 
+    private static final String MISSING = "a part of the status is missing or has a malformed digest";
     private static final Pattern DIGEST = Pattern.compile("[0-9a-z]{1,13}");
 
     private final Map<String, Part> parts = new LinkedHashMap<>(2 * KEPT, 1, true);
+
+    /** Only the host itself is told the digest of its own VMs, so that the header stays short. */
+    private final Map<HostId, StatusParts.Own> ownVms = new HashMap<>();
 
     /** One of the two is empty. */
     private record Part(List<PermitView> permits, VmList vms) {}
 
     /** The lists that a status has in its parts instead of in their places. */
-    record Lists(Optional<List<PermitView>> permits, Map<HostId, VmList> vms) {
-        static final Lists NONE = new Lists(Optional.empty(), Map.of());
+    record Lists(Optional<List<PermitView>> permits, Map<HostId, VmList> vms, Optional<List<StatusMessage.Vm>> own) {
+        static final Lists NONE = new Lists(Optional.empty(), Map.of(), Optional.empty());
     }
 
-    Poll poll() {
-        return new Poll(Map.copyOf(parts));
+    Poll poll(HostId host) {
+        return new Poll(host, Map.copyOf(parts));
     }
 
     /** One request and its answer. It keeps the parts that it named, whatever other answers push out meanwhile. */
     final class Poll {
+        private final HostId host;
         private final Map<String, Part> named;
+        private final Optional<StatusParts.Own> namedOwn;
 
-        private Poll(Map<String, Part> named) {
+        private Poll(HostId host, Map<String, Part> named) {
+            this.host = host;
+            namedOwn = Optional.ofNullable(ownVms.get(host));
             this.named = named;
         }
 
         String header() {
-            return named.isEmpty() ? "none" : String.join(",", named.keySet());
+            StringJoiner header = new StringJoiner(",").add(StatusParts.READS_OWN);
+            namedOwn.ifPresent(own -> header.add(own.digest()));
+            named.keySet().forEach(header::add);
+            return header.toString();
         }
 
         Lists lists(JsonNode status) throws InvalidMessage, UnreadableAnswer {
@@ -67,13 +81,24 @@ final class KnownParts {
                         Optional.ofNullable(part.ids()).map(ids -> new Part(List.of(), new VmList(ids, true)));
                 vms.put(part.host(), take(part.digest(), content).vms());
             }
-            return new Lists(sent.permits().isEmpty() ? Optional.empty() : Optional.of(permits), vms);
+            return new Lists(sent.permits().isEmpty() ? Optional.empty() : Optional.of(permits), vms, own(sent.own()));
+        }
+
+        private Optional<List<StatusMessage.Vm>> own(StatusParts.@Nullable Own sent) throws UnreadableAnswer {
+            if (sent == null) {
+                return Optional.empty();
+            }
+            StatusParts.Own whole = (sent.rows() == null ? namedOwn : Optional.of(sent))
+                    .filter(own -> own.digest().equals(sent.digest()) && DIGEST.matcher(own.digest()).matches())
+                    .orElseThrow(() -> new UnreadableAnswer(MISSING));
+            ownVms.put(host, whole);
+            return Optional.ofNullable(whole.rows());
         }
 
         private Part take(String digest, Optional<Part> sent) throws UnreadableAnswer {
             Part part = sent.orElse(named.get(digest));
             if (part == null || !DIGEST.matcher(digest).matches()) {
-                throw new UnreadableAnswer("a part of the status is missing or has a malformed digest");
+                throw new UnreadableAnswer(MISSING);
             }
             parts.put(digest, part);
             if (parts.size() > KEPT) {

@@ -40,7 +40,7 @@ public final class StatusReader {
      */
     public static AgentStatus read(JsonObject json, CellId cell, HostId host) throws UnreadableAnswer {
         try {
-            return read(Messages.parse(json.toBuffer().getBytes()), cell, host, new KnownParts().poll());
+            return read(Messages.parse(json.toBuffer().getBytes()), cell, host, new KnownParts().poll(host));
         } catch (InvalidMessage e) {
             throw new UnreadableAnswer(String.valueOf(e.getMessage()));
         }
@@ -92,7 +92,7 @@ public final class StatusReader {
                 status.storages().stream().map(StatusReader::storage).toList(),
                 views,
                 new OwnVms(
-                        status.vms().stream().map(StatusReader::vm).toList(),
+                        lists.own().orElse(status.vms()).stream().map(StatusReader::vm).toList(),
                         status.vmsComplete(),
                         status.imageLockMs()),
                 status.record() == null ? null : record(status.record(), lists),

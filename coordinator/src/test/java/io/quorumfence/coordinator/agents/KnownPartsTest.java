@@ -30,6 +30,7 @@ class KnownPartsTest {
     private final KnownParts known = new KnownParts();
     private final List<RecordMessage.PermitRow> permits = new ArrayList<>();
     private final List<VmId> vms = new ArrayList<>();
+    private final List<StatusMessage.Vm> own = new ArrayList<>();
     private boolean complete = true;
 
     private void add(long id) {
@@ -61,7 +62,7 @@ class KnownPartsTest {
                 null,
                 List.of(),
                 List.of(peer),
-                List.of(),
+                own,
                 true,
                 new RecordMessage(7, 1, 1L, List.of(H1, H2), null, null, List.of(), List.of(), null, permits),
                 List.of(),
@@ -75,7 +76,7 @@ class KnownPartsTest {
 
     /** Gives the length of the answer. */
     private int poll() throws Exception {
-        KnownParts.Poll poll = known.poll();
+        KnownParts.Poll poll = known.poll(H1);
         byte[] answer = answer(poll);
         AgentStatus read = StatusReader.read(Messages.parse(answer), CELL, H1, poll);
         assertThat(read.equals(StatusReader.read(status(), CELL, H1))).isTrue();
@@ -98,6 +99,22 @@ class KnownPartsTest {
     }
 
     @Test
+    void aHostsOwnVmsComeOnlyWhenTheyChangeAndStayInPlaceForAnOlderCaller() throws Exception {
+        LongStream.range(0, 90)
+                .forEach(id -> own.add(new StatusMessage.Vm(new VmId(new UUID(2, id)), "vm", id, "running", "")));
+
+        assertThat(poll()).isGreaterThan(8000);
+        assertThat(poll()).isLessThan(2000);
+        own.set(7, new StatusMessage.Vm(own.get(7).vm(), "vm", 7L, "paused", ""));
+        assertThat(poll()).isGreaterThan(8000);
+
+        JsonNode answer = Messages.parse(answer(known.poll(H1)));
+        assertThatThrownBy(() -> StatusReader.read(answer, CELL, H1, new KnownParts().poll(H1)))
+                .isInstanceOf(UnreadableAnswer.class);
+        assertThat(ShortStatus.of(Messages.toMap(status()), "none")).isEqualTo(Messages.toMap(status()));
+    }
+
+    @Test
     void aSmallStatusAndOneForAnOlderCallerStayWhole() {
         add(1);
         assertThat(ShortStatus.of(Messages.toMap(status()), "none")).isEqualTo(Messages.toMap(status()));
@@ -109,8 +126,8 @@ class KnownPartsTest {
     void aPartThatWasNeitherNamedNorSentMakesTheStatusUnreadable() throws Exception {
         LongStream.rangeClosed(1, 300).forEach(this::add);
         poll();
-        JsonNode answer = Messages.parse(answer(known.poll()));
-        assertThatThrownBy(() -> StatusReader.read(answer, CELL, H1, new KnownParts().poll()))
+        JsonNode answer = Messages.parse(answer(known.poll(H1)));
+        assertThatThrownBy(() -> StatusReader.read(answer, CELL, H1, new KnownParts().poll(H1)))
                 .isInstanceOf(UnreadableAnswer.class);
     }
 }

@@ -59,11 +59,23 @@ public final class StatusReport {
             StatusMessage.@Nullable Cluster cluster,
             UnaryOperator<List<StatusMessage.Alert>> alerts,
             long nowNs) {
-        return new StatusReport(state, nowNs).all(cluster, alerts);
+        RecordMessage record = state.replica.known().map(RecordMessage::of).orElse(null);
+        return new StatusReport(state, nowNs).all(cluster, alerts, record);
+    }
+
+    /** The same for a caller that adds the cell record itself. */
+    public static StatusMessage withoutRecord(
+            AgentState state,
+            StatusMessage.@Nullable Cluster cluster,
+            UnaryOperator<List<StatusMessage.Alert>> alerts,
+            long nowNs) {
+        return new StatusReport(state, nowNs).all(cluster, alerts, null);
     }
 
     private StatusMessage all(
-            StatusMessage.@Nullable Cluster cluster, UnaryOperator<List<StatusMessage.Alert>> alerts) {
+            StatusMessage.@Nullable Cluster cluster,
+            UnaryOperator<List<StatusMessage.Alert>> alerts,
+            @Nullable RecordMessage record) {
         return new StatusMessage(
                 StatusMessage.VERSION,
                 s.context.config().cell().value(),
@@ -84,7 +96,7 @@ public final class StatusReport {
                         .toList(),
                 s.inventory.vms().stream().map(this::vm).toList(),
                 s.inventory.published().complete(),
-                s.replica.known().map(RecordMessage::of).orElse(null),
+                record,
                 alerts.apply(Alerts.withSubjects(s, nowNs)),
                 cluster);
     }

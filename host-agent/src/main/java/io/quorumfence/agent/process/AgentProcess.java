@@ -60,9 +60,11 @@ import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.net.LimitedTransport;
+import io.quorumfence.record.CellRecord;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StandInCodec;
 import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.RecordMessage;
 import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -110,6 +112,8 @@ public final class AgentProcess {
     private @Nullable AgentLoop loop;
     private @Nullable StorageLanes storages;
     private @Nullable StandInPort standIn;
+    private long shownVersion = -1;
+    private Map<String, @Nullable Object> shownRecord = Map.of();
     private volatile boolean isShuttingDown;
     private volatile WatchdogReported told = WatchdogReported.NOTHING;
 
@@ -432,14 +436,15 @@ public final class AgentProcess {
         RedundancyWatch redundancy = RedundancyWatch.start(config);
         return new ApiSources(
                 () -> new JsonObject().put("status", "up"),
-                () -> new JsonObject(Messages.toMap(StatusReport.message(
-                                requireLoop().state(),
-                                local.clusterStatus(),
-                                ofCore -> ledger.withAges(alerts.with(ofCore)),
-                                clock.nowNs())
-                        .withImageLock(locks.keptMs())
-                        .withRedundancy(redundancy.latest())
-                        .ofThisProcess(isShuttingDown))),
+                () -> {
+                    AgentState state = requireLoop().state();
+                    StatusMessage status = StatusReport.withoutRecord(
+                            state, local.clusterStatus(), ofCore -> ledger.withAges(alerts.with(ofCore)), clock.nowNs());
+                    return new JsonObject(Messages.toMap(status.withImageLock(locks.keptMs())
+                                    .withRedundancy(redundancy.latest())
+                                    .ofThisProcess(isShuttingDown)))
+                            .put("record", AgentFacts.known(state).map(this::shown).orElse(null));
+                },
                 meters::scrape,
                 Map.of(
                         "/v1/hook",
@@ -448,6 +453,15 @@ public final class AgentProcess {
                         withheld::page,
                         "/v1/power",
                         () -> HostPages.power(local.powerLooks(), clock.nowNs())));
+    }
+
+    /** The record is most of a status, and seldom changes between two polls. */
+    private synchronized Map<String, @Nullable Object> shown(CellRecord record) {
+        if (record.version() != shownVersion) {
+            shownRecord = Messages.toMap(RecordMessage.of(record));
+            shownVersion = record.version();
+        }
+        return shownRecord;
     }
 
     private static void toPeers(PeerCommand command, PeerDatagrams datagrams, PeerCalls calls) {

@@ -10,6 +10,7 @@ import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
 import io.quorumfence.sim.world.SimCell;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,23 @@ class BusyHostTest {
         stage.run(5_000);
 
         assertThat(stage.record().openPermits(VM)).noneMatch(permit -> permit.requestId().equals("r"));
+    }
+
+    @Test
+    void theCoreForgetsVmsThatHaveLeft() {
+        Stage stage = enforcing();
+        stage.h(1).vms.heardEnds = 1;
+        for (int number = 0; number < 20; number++) {
+            VmId vm = new VmId(new UUID(9, number));
+            DefaultCell.start(stage, 1, vm);
+            assertThat(stage.await(5_000, () -> stage.h(1).vms.isRunning(vm))).isTrue();
+            stage.h(1).vms.stop(vm);
+        }
+        stage.run(8_000);
+
+        assertThat(stage.h(1).agent.state())
+                .extracting("permits.ends.endsFrom", "permits.ends.admittedNs", "permits.ends.releasedNs")
+                .containsOnly(Map.of());
     }
 
     @Test

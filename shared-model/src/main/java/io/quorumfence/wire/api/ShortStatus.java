@@ -3,6 +3,7 @@ package io.quorumfence.wire.api;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +45,19 @@ public final class ShortStatus {
                     "hosts",
                     hosts.stream().map(host -> parts.host((Map<?, ?>) host)).toList());
         }
-        if (!parts.permits.isEmpty() || !parts.vms.isEmpty()) {
-            shortened.put(StatusParts.FIELD, Map.of("permits", parts.permits, "vms", parts.vms));
+        Map<String, Object> moved = new HashMap<>(Map.of("permits", parts.permits, "vms", parts.vms));
+        if (parts.readsOwn() && status.get("vms") instanceof List<?> own && own.size() >= LONG_VM_LIST) {
+            moved.put("own", parts.part("rows", own));
+            shortened.put("vms", List.of());
+        }
+        if (!parts.permits.isEmpty() || !parts.vms.isEmpty() || moved.containsKey("own")) {
+            shortened.put(StatusParts.FIELD, moved);
         }
         return shortened;
+    }
+
+    private boolean readsOwn() {
+        return known.contains(StatusParts.READS_OWN);
     }
 
     private Map<?, ?> record(Map<?, ?> record) {
@@ -66,7 +76,7 @@ public final class ShortStatus {
     }
 
     private Map<?, ?> host(Map<?, ?> host) {
-        if (Boolean.TRUE.equals(host.get("self"))
+        if ((Boolean.TRUE.equals(host.get("self")) && !readsOwn())
                 || !(host.get("vms") instanceof List<?> ids)
                 || ids.size() < LONG_VM_LIST) {
             return host;

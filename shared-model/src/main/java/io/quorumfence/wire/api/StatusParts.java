@@ -11,18 +11,29 @@ import org.jspecify.annotations.Nullable;
  * the others. The lists that stand here are empty in the status itself.
  *
  * @param permits the record's permits, in order; empty when they stand in the record
+ * @param own null when the host's own VMs stand in the status
  */
-public record StatusParts(List<Permits> permits, List<Vms> vms) {
+public record StatusParts(List<Permits> permits, List<Vms> vms, @Nullable Own own) {
     /** Digests, separated by commas; a caller without any sends {@code none}. */
     public static final String HEADER = "Qf-Known-Parts";
 
     public static final String FIELD = "parts";
 
+    /** Among the digests, says that the caller can read {@link Own}. */
+    public static final String READS_OWN = "reads-own";
+
+    public StatusParts(List<Permits> permits, List<Vms> vms) {
+        this(permits, vms, null);
+    }
+
+    /** @param rows null when the caller has them */
+    public record Own(String digest, @Nullable List<StatusMessage.Vm> rows) {}
+
     /** @param rows null when the caller has them */
     public record Permits(String digest, @Nullable List<RecordMessage.PermitRow> rows) {}
 
     /**
-     * The VMs in another host's beat.
+     * The VMs in a host's beat.
      *
      * @param ids null when the caller has them
      */

@@ -3,6 +3,7 @@ package io.quorumfence.agent.core.permit;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Takes a claim in the record for each VM that runs here without one. */
 final class RunningClaims {
@@ -38,6 +40,11 @@ final class RunningClaims {
     /** When a claim that was refused is asked for again, and why it was refused. */
     private final Map<VmId, ClaimRefused> refusedClaims = new LinkedHashMap<>();
 
+    /** What was last found to need no claim. */
+    private record AllHeld(List<VmSeen> vms, List<Permit> permits, Incarnation life) {}
+
+    private @Nullable AllHeld allHeld;
+
     RunningClaims(PermitContext agent, LocalPermits permits, HookStarts hook) {
         this.agent = agent;
         this.permits = permits;
@@ -46,12 +53,18 @@ final class RunningClaims {
 
     void copyFrom(RunningClaims other) {
         claiming.addAll(other.claiming);
+        allHeld = other.allHeld;
         refusedClaims.putAll(other.refusedClaims);
     }
 
     /** What runs here already is nobody else's: it is claimed as soon as it can be, and left alone whatever comes. */
     void claimRunning(long nowNs) {
         if (agent.inventory.vms().isEmpty() || !agent.lease.lives(nowNs) || !agent.replica.isRead()) {
+            return;
+        }
+        AllHeld last = allHeld;
+        allHeld = new AllHeld(agent.inventory.vms(), agent.replica.ownPermits(), agent.local.requireLife());
+        if (allHeld.equals(last) && refusedClaims.isEmpty()) {
             return;
         }
         Set<VmId> held = new HashSet<>();
@@ -65,6 +78,7 @@ final class RunningClaims {
             if (seen.pid() == 0) {
                 continue; // a start of which libvirt knows, or an end: it is no VM that was seen to run
             }
+            allHeld = held.contains(vm) ? allHeld : null;
             ClaimRefused before = refusedClaims.get(vm);
             boolean due = before == null || nowNs >= before.againNs();
             if (claiming.size() < CLAIMS_AT_ONCE

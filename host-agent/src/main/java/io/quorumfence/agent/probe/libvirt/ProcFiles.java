@@ -126,7 +126,7 @@ final class ProcFiles {
     private static Stat parse(String line) {
         int open = line.indexOf('(');
         int close = line.lastIndexOf(')');
-        String[] fields = line.substring(close + 2).split(" ", -1);
+        String[] fields = line.substring(close + 2).split(" ", START + 2);
         return new Stat(
                 line.substring(open + 1, close),
                 fields[STATE].charAt(0),

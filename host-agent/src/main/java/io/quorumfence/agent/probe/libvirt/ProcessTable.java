@@ -61,6 +61,9 @@ final class ProcessTable {
                 }
                 Findings one = new Findings();
                 judge(pid, before.get(), one);
+                if (one.isEmpty()) {
+                    return; // if another process has taken the pid meanwhile, it is younger than this scan
+                }
                 // Race closed here: the process ended and another took its pid between our reads. One start time
                 // before and after means that all we read was one process.
                 Optional<ProcFiles.Stat> after = files.stat(pid);
@@ -164,6 +167,10 @@ final class ProcessTable {
 
         void put(QemuProcess process) {
             found.put(new Key(process.pid(), process.startTicks()), process);
+        }
+
+        boolean isEmpty() {
+            return found.isEmpty() && doubts.length() == 0 && !starting;
         }
 
         void doubt(String text) {
