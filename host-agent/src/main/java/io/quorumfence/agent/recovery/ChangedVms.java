@@ -5,7 +5,6 @@ import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.core.DiskGuard;
-import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.StatusFiles;
 import io.quorumfence.model.HostId;
@@ -67,9 +66,9 @@ final class ChangedVms {
     private final PeerSettings peers;
     private volatile @Nullable PeerClient client;
 
-    ChangedVms(Host host, PeerSettings peers) {
-        files = new StatusFiles(host.self());
-        resources = host.resources();
+    ChangedVms(HostId self, HostResources resources, PeerSettings peers) {
+        files = new StatusFiles(self);
+        this.resources = resources;
         this.peers = peers;
     }
 
@@ -101,13 +100,12 @@ final class ChangedVms {
     }
 
     /** Blocks for up to two seconds. For an older agent or one that does not answer, the catalog alone decides. */
-    List<ChangedVm> gather(DiskGuard.Request start, Scan.Cell cell) throws InterruptedException {
+    List<ChangedVm> gather(DiskGuard.Request start, List<HostId> asked) throws InterruptedException {
         Question question = Question.about(start.images());
         Map<HostId, Future<byte[]>> calls = new TreeMap<>();
         PeerClient connected = client;
         if (connected != null) {
-            DiskGuard.peersToAsk(start, peers.doors().keySet(), cell)
-                    .forEach(peer -> calls.put(peer, connected.post(peer, PATH, question, CALL_LIMIT)));
+            asked.forEach(peer -> calls.put(peer, connected.post(peer, PATH, question, CALL_LIMIT)));
         }
         List<ChangedVm> all = new ArrayList<>(find(question::concerns));
         for (Map.Entry<HostId, Future<byte[]>> call : calls.entrySet()) {

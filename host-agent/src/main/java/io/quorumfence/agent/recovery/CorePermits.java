@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Puts recovery's permit calls to the core, as the HTTP API does for any other caller. Thread-safe. */
-public final class CorePermits implements OwnPermits {
+public final class CorePermits {
     private final HostId self;
     private final Consumer<Observation> inbox;
     private final Supplier<Optional<CellRecord>> record;
@@ -41,7 +41,7 @@ public final class CorePermits implements OwnPermits {
         return reply -> replies.deliver(reply, others);
     }
 
-    @Override
+    /** Blocks until the core answers. Empty if the VM may start now. */
     public Optional<ReplyCommand.ReplyRefused> redeem(long permit, VmId vm) {
         ReplyRouter.Ticket ticket = replies.open();
         inbox.accept(new RequestObservation.RedeemAsked(ticket.id(), permit, vm));
@@ -55,7 +55,7 @@ public final class CorePermits implements OwnPermits {
         return Optional.of(reply instanceof ReplyCommand.ReplyRefused refused ? refused : none);
     }
 
-    @Override
+    /** @param idle nobody is starting its VM, so it may end although it was redeemed */
     public void end(long permit, boolean idle) {
         try (ReplyRouter.Ticket ticket = replies.open()) {
             inbox.accept(new RequestObservation.EndAsked(ticket.id(), permit, idle));

@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.host.Program;
 import io.quorumfence.agent.recovery.core.HostChecks.Verdict;
+import io.quorumfence.agent.recovery.core.step.HostCommand.Health;
 import io.quorumfence.config.DurationText;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,9 +17,6 @@ final class HealthCommand {
     private static final int REASON_MAX = 200;
     private static final Pattern ANSWER = Pattern.compile("(?i)(ok|avoid|drain)(?:[\\s:,]+(.*))?");
 
-    /** @param detail the reason that it gave, or how it failed */
-    record Result(Verdict verdict, String detail) {}
-
     private final Program program;
     private final Duration timeout;
 
@@ -27,29 +25,29 @@ final class HealthCommand {
         this.timeout = timeout;
     }
 
-    Result run() throws InterruptedException {
+    Health run() throws InterruptedException {
         try {
             return program.run("", timeout)
                     .map(ended -> ended.code() == 0
                             ? parse(ended.out())
-                            : new Result(Verdict.FAILED, "ended with exit code " + ended.code()))
-                    .orElseGet(() -> new Result(Verdict.FAILED, "did not finish within " + DurationText.of(timeout)));
+                            : new Health(Verdict.FAILED, "ended with exit code " + ended.code()))
+                    .orElseGet(() -> new Health(Verdict.FAILED, "did not finish within " + DurationText.of(timeout)));
         } catch (IOException e) {
-            return new Result(Verdict.FAILED, "cannot be run: " + e.getMessage());
+            return new Health(Verdict.FAILED, "cannot be run: " + e.getMessage());
         }
     }
 
     /** Other output is not quoted, because nobody has vouched that it holds no secret. */
-    static Result parse(String output) {
+    static Health parse(String output) {
         Matcher answer = ANSWER.matcher(
                 output.replace("\uFEFF", "").strip().lines().findFirst().orElse(""));
         if (!answer.matches()) {
-            return new Result(Verdict.FAILED, "did not begin its output with ok, avoid or drain");
+            return new Health(Verdict.FAILED, "did not begin its output with ok, avoid or drain");
         }
         String reason = Objects.requireNonNullElse(answer.group(2), "")
                 .replaceAll("\\p{Cntrl}", " ")
                 .strip();
-        return new Result(
+        return new Health(
                 Verdict.valueOf(answer.group(1).toUpperCase(Locale.ROOT)),
                 reason.substring(0, Math.min(reason.length(), REASON_MAX)));
     }

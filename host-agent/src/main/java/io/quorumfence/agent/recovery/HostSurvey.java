@@ -3,15 +3,19 @@ package io.quorumfence.agent.recovery;
 import io.quorumfence.agent.recovery.core.Obstacles;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.agent.recovery.host.LinkSpeeds;
 import io.quorumfence.agent.recovery.host.MemoryReading;
+import io.quorumfence.agent.recovery.host.MigrationAccess;
 import io.quorumfence.agent.recovery.host.StartCheck;
 import io.quorumfence.agent.recovery.host.UsageMeter;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.HostUsage;
+import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -19,12 +23,14 @@ import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,7 +84,14 @@ final class HostSurvey {
         }
     }
 
-    private final Host host;
+    /** What was wrong with these VMs' parts at that version of the host's resources. */
+    private record Flaws(List<VmEntry> vms, long version, List<RecoveryCalls.Finding> findings, List<String> missing) {}
+
+    private final RecoveryAgent.Spec spec;
+    private final Hypervisor hypervisor;
+    private final HostResources resources;
+    private final Executor threads;
+    private final Optional<MigrationAccess> migrations;
     private final Optional<GuestAccess> guests;
     private final Set<String> locating = ConcurrentHashMap.newKeySet();
     private final Set<String> located = ConcurrentHashMap.newKeySet();
@@ -96,46 +109,51 @@ final class HostSurvey {
     private volatile Optional<HostUsage> usage = Optional.empty();
     private long measuredNs = System.nanoTime() - MEASURE_NS;
 
-    HostSurvey(Host host) {
-        this.host = host;
-        guests = host.hypervisor().guests();
+    private volatile MigrationReport estimates = MigrationReport.EMPTY;
+    private Flaws flaws = new Flaws(List.of(), -1, List.of(), List.of());
+
+    HostSurvey(RecoveryAgent.Spec spec, Hypervisor hypervisor, HostResources resources, Executor threads) {
+        this.spec = spec;
+        this.hypervisor = hypervisor;
+        this.resources = resources;
+        this.threads = threads;
+        migrations = hypervisor.migrations();
+        guests = hypervisor.guests();
     }
 
     /** Begins the probes that are due. The scan's thread calls it. */
-    void renew(Scan scan, Set<String> examined) throws IOException {
+    void renew(Scan scan, List<VmEntry> vms, Set<String> examined) throws IOException {
         memory = MemoryReading.ofHost();
-        List<VmEntry> vms = host.replica().call(RecoveryCore::surveyed);
         if (!vms.equals(demand.vms) || !examined.equals(demand.examined)) {
             demand = Demand.of(vms, examined);
             publish(Set.of(), Map.of());
         }
-        obstacles = Obstacles.find(vms, scan, demand.hasFixedPorts ? Listeners.read() : List.of(), host.bootId());
+        obstacles = Obstacles.find(vms, scan, demand.hasFixedPorts ? Listeners.read() : List.of(), spec.bootId());
         Set<String> needs = demand.needs;
         long nowNs = System.nanoTime();
         if (nowNs - measuredNs >= MEASURE_NS) {
             measuredNs = nowNs;
-            usage = meter.measure(
-                    vms.stream()
-                            .filter(vm -> scan.active().containsKey(vm.vm()))
-                            .toList(),
-                    nowNs);
+            List<VmEntry> running =
+                    vms.stream().filter(vm -> scan.active().containsKey(vm.vm())).toList();
+            usage = meter.measure(running, nowNs);
+            migrations.ifPresent(access -> estimates = estimate(access, running));
         }
         boolean isDue = nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS;
         demand.hidden.forEach((kind, hidden) -> {
             if ((isDue || !located.containsAll(hidden)) && locating.add(kind)) {
-                host.threads().execute(() -> locate(kind, hidden));
+                threads.execute(() -> locate(kind, hidden));
             }
         });
         if (isDue) {
-            host.resources().checkImages(demand.images);
+            resources.checkImages(demand.images);
         }
-        if (isDue || !probed.containsAll(needs) || !host.resources().covers(needs)) {
-            host.resources()
+        if (isDue || !probed.containsAll(needs) || !resources.covers(needs)) {
+            resources
                     .probe(
                             needs,
-                            host.hypervisor().resources(),
+                            hypervisor.resources(),
                             networkDevices(needs),
-                            host.hypervisor().hasSiteHook(),
+                            hypervisor.hasSiteHook(),
                             isDue);
             probed = needs;
             probedNs = isDue ? nowNs : probedNs;
@@ -158,32 +176,47 @@ final class HostSurvey {
         return networks;
     }
 
-    /** Does not block. */
-    RecoveryCalls.Capacity capacity(String scanTrouble) {
-        List<VmEntry> vms = host.replica().call(RecoveryCore::surveyed);
-        HostResources resources = host.resources();
-        List<String> missing = vms.stream()
-                .flatMap(entry -> entry.profile().needs().stream())
-                .distinct()
-                .filter(need -> !resources.has(need))
+    /** The speeds of this host's networks, and its VMs' sizes. A process includes qemu's memory, which is not sent. */
+    private MigrationReport estimate(MigrationAccess access, List<VmEntry> running) {
+        List<MigrationReport.Link> links = spec.peers().doors().values().stream()
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of())
+                .stream()
+                .map(door -> new MigrationReport.Link(
+                        door.plane().value(), LinkSpeeds.towards(door.address()).orElse(null), null))
                 .toList();
-        List<RecoveryCalls.Finding> findings =
-                RecoveryCore.findings(vms, part -> resources.beforeStart(part, resources.sight(part)));
+        List<MigrationReport.Size> sizes = running.stream()
+                .flatMap(vm -> access.usedMiB(vm.profile().name()).stream()
+                        .map(used -> new MigrationReport.Size(vm.vm(), Math.min(used, vm.profile().memoryMiB()))))
+                .toList();
+        return new MigrationReport(List.of(), links, sizes);
+    }
+
+    /** Does not block. It examines the parts again only if they or this host's resources have changed. One thread. */
+    HostCommand.Assessment assess(List<VmEntry> vms, boolean isShuttingDown) {
+        long version = resources.version();
+        if (version != flaws.version || !vms.equals(flaws.vms)) {
+            flaws = new Flaws(
+                    vms,
+                    version,
+                    RecoveryCore.findings(vms, part -> resources.beforeStart(part, resources.sight(part))),
+                    vms.stream()
+                            .flatMap(entry -> entry.profile().needs().stream())
+                            .distinct()
+                            .filter(need -> !resources.has(need))
+                            .toList());
+        }
         MemoryReading now = memory;
-        return host.replica().call(core -> {
-            String trouble = scanTrouble.isEmpty() && !core.isAnswering(System.nanoTime())
-                    ? "gets no answer from libvirt"
-                    : scanTrouble;
-            RecoveryCalls.Survey survey =
-                    core.survey(findings, System.nanoTime()).with(obstacles).with(now.hugePages());
-            return new RecoveryCalls.Capacity(
-                    host.forced().isShuttingDown() || core.isShuttingDown() ? "is shutting down" : trouble,
-                    now.totalMiB(),
-                    now.availableMiB(),
-                    missing,
-                    core.mover().underWay(),
-                    usage.filter(current -> trouble.isEmpty()).map(survey::with).orElse(survey));
-        });
+        return new HostCommand.Assessment(
+                flaws.findings,
+                flaws.missing,
+                obstacles,
+                now.totalMiB(),
+                now.availableMiB(),
+                now.hugePages(),
+                usage,
+                estimates,
+                isShuttingDown);
     }
 
     /** Each kind on a connection of its own, because one driver may hang, as for a pool that is being refreshed. */
@@ -197,7 +230,7 @@ final class HostSurvey {
                 .collect(Collectors.toSet());
         try {
             if (!asked.isEmpty()) {
-                try (Hypervisor.Session session = host.hypervisor().connect()) {
+                try (Hypervisor.Session session = hypervisor.connect()) {
                     publish(asked, session.locate(asked, false));
                 }
             }
@@ -218,6 +251,6 @@ final class HostSurvey {
         places.keySet().removeAll(asked);
         places.putAll(found);
         places.keySet().retainAll(located);
-        host.resources().located(located, places);
+        resources.located(located, places);
     }
 }

@@ -2,9 +2,11 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
@@ -15,132 +17,69 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.UUID;
+import java.util.concurrent.Executor;
 
-/** The thread that scans the hypervisor for the recovery core, each second and after its events. */
-final class HostWatch implements Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
+/** Reads the hypervisor for recovery's scans. One command is under way at a time. */
+final class HostWatch {
 
-    private final Host host;
+    private final HostId self;
+    private final UUID bootId;
     private final Hypervisor hypervisor;
-    private final Replica replica;
     private final ForcedEnds forced;
     private final HostResources resources;
-    private final HostSurvey survey;
-    private final HostActions actions;
     private final ImageChains chains;
-    private final Semaphore events;
-
     /** The needs of the inactive VMs in the latest scan. */
     private final Set<String> examined = new HashSet<>();
 
-    private volatile String trouble = "";
-    private volatile long scannedFromNs = System.nanoTime();
-
-    HostWatch(Host host, HostSurvey survey, Semaphore events) {
-        this.host = host;
-        this.survey = survey;
-        this.events = events;
-        hypervisor = host.hypervisor();
-        replica = host.replica();
-        forced = host.forced();
-        resources = host.resources();
-        actions = new HostActions(host);
-        chains = new ImageChains(resources, host.threads(), events::release);
+    HostWatch(
+            RecoveryAgent.Spec spec,
+            Hypervisor hypervisor,
+            ForcedEnds forced,
+            HostResources resources,
+            ImageChains chains) {
+        self = spec.self();
+        bootId = spec.bootId();
+        this.hypervisor = hypervisor;
+        this.forced = forced;
+        this.resources = resources;
+        this.chains = chains;
     }
 
-    @Override
-    public void run() {
-        try {
-            while (true) {
-                long begunNs = System.nanoTime();
-                look();
-                // A burst of events must not keep libvirt busy with listings.
-                Thread.sleep(Math.min(1_000, 50 + 4 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNs)));
-                if (events.tryAcquire(1, TimeUnit.SECONDS)) {
-                    events.drainPermits();
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    void serve(RecoveryRunner runner, Executor threads, HostSurvey survey) {
+        runner.serve(HostCommand.ListVms.class, threads, this::list);
+        runner.serve(HostCommand.Describe.class, threads, this::describe);
+        runner.run(HostCommand.Probe.class, threads, it -> survey.renew(it.scan(), it.vms(), Set.copyOf(examined)));
+        runner.serve(
+                HostCommand.Assess.class,
+                RecoveryRunner.AT_ONCE,
+                it -> survey.assess(it.vms(), forced.isShuttingDown()));
+        runner.serve(HostCommand.FindCrash.class, threads, it -> Optional.of(it.run())
+                .filter(run -> !forced.isFenced(run.vm()) && hypervisor.hasCrashed(run.name()))
+                .map(run -> hypervisor.readAgain(run.firmware())));
     }
 
-    /** Any thread. */
-    void scanSoon() {
-        events.release();
+    private HostCommand.Listing list(HostCommand.ListVms command) throws IOException {
+        command.changed().forEach(hypervisor::invalidate);
+        command.changed().forEach(chains::forget);
+        HostCommand.Listing listing = new HostCommand.Listing(hypervisor.list(), hypervisor.stored());
+        chains.retain(listing.active().keySet(), listing.stored().keySet());
+        return listing;
     }
 
-    /** Why the latest scan failed; empty if it did not. Any thread. */
-    String trouble() {
-        return trouble;
-    }
-
-    /** Blocks until the core has a description of the VM from after this call. Any other thread. */
-    boolean awaitFresh(VmId vm, long limitMs) throws InterruptedException {
-        hypervisor.invalidate(vm);
-        long askedNs = System.nanoTime();
-        events.release();
-        return replica.await(core -> scannedFromNs - askedNs > 0, limitMs);
-    }
-
-    /**
-     * Blocks until a scan from after this call is in the catalog and every peer has that, or for the limit. Any other
-     * thread.
-     */
-    void awaitPublished(long limitMs) throws InterruptedException {
-        long askedNs = System.nanoTime();
-        events.release();
-        while (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNs) < limitMs
-                && !replica.call(
-                        core -> scannedFromNs - askedNs > 0 && core.catalog().isPublished())) {
-            Thread.sleep(20);
-        }
-    }
-
-    void look() {
-        try {
-            Scan scan = scan();
-            replica.call(core -> {
-                        scannedFromNs = scan.begunNs();
-                        return core.scanned(scan, System.nanoTime());
-                    })
-                    .forEach(actions::carryOut);
-            replica.updateMarks();
-            survey.renew(scan, Set.copyOf(examined));
-            trouble = "";
-        } catch (IOException | RuntimeException e) {
-            String now = "cannot list its VMs: " + e.getMessage();
-            if (!now.equals(trouble)) {
-                LOG.warn("recovery: this host {}", now);
-            }
-            trouble = now;
-            replica.run(RecoveryCore::scanFailed);
-        }
-    }
-
-    private Scan scan() throws IOException {
-        long begunNs = System.nanoTime();
-        Scan.Cell cell = host.cell().get();
-        for (VmId asked : replica.call(core -> core.inquiries().takeNew())) {
-            hypervisor.invalidate(asked);
-            chains.forget(asked);
-        }
-        Map<VmId, String> expected = replica.call(RecoveryCore::expected);
-        Map<VmId, Hypervisor.Active> active = hypervisor.list();
-        Map<VmId, Hypervisor.Stored> stored = hypervisor.stored();
-        chains.retain(active.keySet(), stored.keySet());
+    private Scan describe(HostCommand.Describe command) throws IOException {
+        Map<VmId, Hypervisor.Active> active = command.listing().active();
+        Map<VmId, Hypervisor.Stored> stored = command.listing().stored();
         Map<VmId, Scan.Described> described = new HashMap<>();
-        for (Map.Entry<VmId, Hypervisor.Active> vm : active.entrySet()) {
-            if (vm.getValue().settled()) {
-                describeActive(vm.getKey(), vm.getValue()).ifPresent(found -> described.put(vm.getKey(), found));
+        for (Map.Entry<VmId, Hypervisor.Active> one : active.entrySet()) {
+            VmId vm = one.getKey();
+            if (one.getValue().settled()) {
+                describeActive(vm, one.getValue(), Optional.ofNullable(command.published().get(vm)))
+                        .ifPresent(found -> described.put(vm, found));
             }
         }
         examined.clear();
-        for (VmId vm : replica.call(core -> core.toDescribe(stored, active.keySet(), cell, begunNs))) {
+        for (VmId vm : command.inactive()) {
             Optional<Hypervisor.Description> defined = hypervisor.describe(vm);
             Optional<Hypervisor.Description> whole = defined.flatMap(found -> chains.withBackingFiles(vm, found));
             whole.or(() -> defined).stream()
@@ -151,19 +90,13 @@ final class HostWatch implements Runnable {
                     described.put(vm, new Scan.Described(found, resources.identify(found.parts()), List.of())));
         }
         Map<VmId, Scan.Ending> ended = new HashMap<>();
-        expected.forEach((vm, name) -> {
-            if (!active.containsKey(vm)) {
-                ended.put(vm, ending(vm, name, Optional.ofNullable(stored.get(vm))));
-            }
-        });
-        return new Scan(begunNs, cell, active, stored, described, ended);
+        command.ended().forEach(run -> ended.put(run.vm(), ending(run, Optional.ofNullable(stored.get(run.vm())))));
+        return new Scan(command.begunNs(), command.cell(), active, stored, described, ended);
     }
 
-    private Optional<Scan.Described> describeActive(VmId vm, Hypervisor.Active active) throws IOException {
-        VmEntry.Location at = new VmEntry.Location(host.self(), host.bootId(), active.id());
-        if (replica.call(core -> core.catalog().entries().vm(vm))
-                .filter(entry -> entry.at().equals(at))
-                .isEmpty()) {
+    private Optional<Scan.Described> describeActive(VmId vm, Hypervisor.Active active, Optional<VmEntry> published)
+            throws IOException {
+        if (!published.map(VmEntry::at).equals(Optional.of(new VmEntry.Location(self, bootId, active.id())))) {
             forced.forget(vm);
         }
         return hypervisor
@@ -174,20 +107,19 @@ final class HostWatch implements Runnable {
                         chains.leftovers(
                                 vm,
                                 found,
-                                () -> replica.call(core -> core.publishedParts(vm, found.parts())),
-                                () -> replica.call(core -> core.publishedBackupFiles(vm)))));
+                                () -> RecoveryCore.publishedParts(published, self, found.parts()),
+                                () -> RecoveryCore.backupFiles(published))));
     }
 
-    private Scan.Ending ending(VmId vm, String name, Optional<Hypervisor.Stored> stored) {
-        Optional<Hypervisor.End> end = hypervisor.endOf(vm, name);
-        boolean isFenced = forced.isFenced(vm);
+    private Scan.Ending ending(HostCommand.LastRun run, Optional<Hypervisor.Stored> stored) {
+        Optional<Hypervisor.End> end = hypervisor.endOf(run.vm(), run.name());
+        boolean isFenced = forced.isFenced(run.vm());
         boolean isSaved = stored.filter(Hypervisor.Stored::saved).isPresent();
-        boolean mayBeShutdown = !isFenced
-                && end.filter(how -> isSaved || how != Hypervisor.End.MOVED).isPresent();
+        boolean hasMigrated = !isSaved && end.equals(Optional.of(Hypervisor.End.MOVED));
         return new Scan.Ending(
                 end,
                 isFenced,
-                mayBeShutdown && forced.checkShutdown(),
-                hypervisor.readAgain(replica.call(core -> core.publishedFirmware(vm))));
+                !isFenced && end.isPresent() && !hasMigrated && forced.checkShutdown(),
+                hasMigrated ? List.of() : hypervisor.readAgain(run.firmware()));
     }
 }

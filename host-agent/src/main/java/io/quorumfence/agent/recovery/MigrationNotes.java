@@ -2,19 +2,17 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.host.Program;
 import io.quorumfence.agent.recovery.core.VmMover;
-import io.quorumfence.agent.recovery.host.PrivateFiles;
+import io.quorumfence.agent.recovery.core.step.HostCommand.MigrationNote;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
-import io.quorumfence.wire.api.Messages;
-import io.vertx.core.json.Json;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -32,27 +30,24 @@ final class MigrationNotes {
 
     private final Path directory;
 
-    /** @param supervisedNs on the kernel's monotonic clock, which all processes of one boot share */
-    record Note(Migrate order, long supervisedNs) {}
-
     MigrationNotes(Path run) {
         directory = run.resolve("migrations");
     }
 
     /** What an earlier agent process has left. */
-    List<Note> all() {
+    List<MigrationNote> all() {
         return Stream.ofNullable(directory.toFile().listFiles((parent, name) -> name.endsWith(".json")))
                 .flatMap(Stream::of)
                 .map(File::toPath)
-                .flatMap(file -> ReplicaFiles.load(file, Note.class).stream())
+                .flatMap(file -> ReplicaFiles.load(file, MigrationNote.class).stream())
                 .toList();
     }
 
     /** Writes the note, and starts the script, which ends when the note is gone. */
     synchronized void begin(Migrate order, String uri) {
         try (InputStream script = Objects.requireNonNull(MigrationNotes.class.getResourceAsStream(GUARD))) {
-            PrivateFiles.directory(directory);
-            replace(GUARD, script.readAllBytes());
+            DurableFiles.privateDirectory(directory);
+            DurableFiles.replace(directory.resolve(GUARD), new String(script.readAllBytes(), StandardCharsets.UTF_8));
             write(order);
             String limit = String.valueOf(VmMover.THROTTLE_LIMIT_PERCENT);
             Program.isolated(List.of(
@@ -81,29 +76,18 @@ final class MigrationNotes {
         }
     }
 
-    /** Whether the script has aborted the migration. */
-    boolean isAborted(VmId vm) {
-        return Files.exists(directory.resolve(vm + ".aborted"));
-    }
-
-    synchronized void end(VmId vm) {
+    /** Removes the note. Returns whether the script has aborted the migration. */
+    synchronized boolean end(VmId vm) {
         try {
             Files.deleteIfExists(directory.resolve(vm + ".json"));
-            Files.deleteIfExists(directory.resolve(vm + ".aborted"));
+            return Files.deleteIfExists(directory.resolve(vm + ".aborted"));
         } catch (IOException e) {
             LOG.warn("cannot remove the note of the migration of VM {}: {}", vm, Causes.of(e));
+            return false;
         }
     }
 
     private void write(Migrate order) throws IOException {
-        String note = Json.encode(Messages.toMap(new Note(order, System.nanoTime())));
-        replace(order.vm() + ".json", note.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private void replace(String name, byte[] content) throws IOException {
-        Files.move(
-                Files.write(directory.resolve("new"), content),
-                directory.resolve(name),
-                StandardCopyOption.ATOMIC_MOVE);
+        ReplicaFiles.write(directory.resolve(order.vm() + ".json"), new MigrationNote(order, System.nanoTime()));
     }
 }

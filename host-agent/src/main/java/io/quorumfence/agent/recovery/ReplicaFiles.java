@@ -1,58 +1,31 @@
 package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.recovery.core.Bundle;
-import io.quorumfence.agent.recovery.core.LocalCopy;
-import io.quorumfence.agent.recovery.core.RecoveryCore;
-import io.quorumfence.agent.recovery.host.PrivateFiles;
-import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.Catalog;
-import io.quorumfence.model.recovery.RecoveryCalls;
-import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
-import io.quorumfence.model.recovery.StoredVm;
-import io.quorumfence.model.recovery.VmEntry;
-import io.quorumfence.model.recovery.VmOrigin;
+import io.quorumfence.agent.recovery.core.step.CatalogFiles;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.json.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps the replica on the local disk for a power loss of the whole cell: one file for each entry, readable by the
- * agent's user only. It has a thread to itself, so a hung disk delays no recovery.
- */
+/** Reads and writes recovery's files, which only the agent's user can read. Calls block. */
 final class ReplicaFiles {
+
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFiles.class);
-    /** Not named {@code .json}, which an older agent would try to read as an entry. */
-    private static final String COPIES = "local-definitions";
 
-    private static final String PROGRESS = "progress.json";
-
-    private final Path directory;
-    private final Replica replica;
-    private final Catalog progress = new Catalog();
-    private boolean hasUnsynced;
-    private Cursor saved = Cursor.START;
-    private long savedRevision;
-
-    record Copies(List<LocalCopy> copies) {}
-
-    ReplicaFiles(Path directory, Replica replica) {
-        this.directory = directory;
-        this.replica = replica;
-    }
+    private ReplicaFiles() {}
 
     /** The parser's own message is dropped, because it may quote a definition. */
     static <T extends Record> T read(byte[] json, Class<T> type) throws IOException {
@@ -61,96 +34,6 @@ final class ReplicaFiles {
         } catch (InvalidMessage e) {
             throw new IOException("its content is damaged or has an unknown format");
         }
-    }
-
-    /** A damaged file is skipped; the other agents have its entry too. */
-    void load() throws IOException {
-        PrivateFiles.directory(directory);
-        List<Bundle> stored = new ArrayList<>();
-        boolean isWhole = true;
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".json") && !path.endsWith(PROGRESS))
-                    .toList()) {
-                Optional<Bundle> bundle = load(file, Bundle.class);
-                bundle.ifPresent(stored::add);
-                isWhole &= bundle.isPresent();
-            }
-        }
-        if (isWhole) {
-            load(directory.resolve(PROGRESS), Bundle.class).ifPresent(bundle -> {
-                stored.add(bundle);
-                Optional.ofNullable(bundle.sync()).ifPresent(progress::merge);
-            });
-        }
-        saved = replica.restore(stored);
-        load(directory.resolve(COPIES), Copies.class)
-                .ifPresent(file -> replica.run(core -> core.remember(file.copies)));
-    }
-
-    /** Waits up to the limit for changes, and writes them. */
-    void save(long limitMs) throws IOException, InterruptedException {
-        if (!replica.await(core -> !replica.isAt(saved) || core.copiesRevision() != savedRevision, limitMs)) {
-            return;
-        }
-        RecoveryCalls.Feed feed = replica.since(saved);
-        Catalog.Changes changes = feed.changes();
-        Catalog.Sync sync = Optional.ofNullable(changes.sync()).orElseThrow();
-        for (VmId vm : Stream.of(
-                        changes.vms().stream().map(VmEntry::vm),
-                        sync.announced().stream().map(Catalog.Change::vm),
-                        changes.storedVms().stream().map(StoredVm::vm))
-                .flatMap(Function.identity())
-                .distinct()
-                .toList()) {
-            write("vm-" + vm + ".json", replica.call(core -> entry(core, vm)));
-        }
-        for (Catalog.Policy policy : changes.policies()) {
-            write("policy-" + policy.vm() + ".json", new Bundle(List.of(), List.of(policy), List.of(), null));
-        }
-        for (Catalog.Drain drain : changes.drains()) {
-            write("drain-" + drain.host() + ".json", new Bundle(List.of(), List.of(), List.of(drain), null));
-        }
-        for (VmOrigin origin : Objects.requireNonNull(changes.origins())) {
-            write("origin-" + origin.vm() + ".json", Bundle.of(origin));
-        }
-        saveCopies();
-        if (hasUnsynced) {
-            PrivateFiles.force(directory);
-            hasUnsynced = false;
-        }
-        saveProgress(sync);
-        saved = feed.next();
-    }
-
-    private void saveCopies() throws IOException {
-        long revision = replica.call(RecoveryCore::copiesRevision);
-        if (revision != savedRevision) {
-            write(COPIES, new Copies(replica.call(RecoveryCore::copies)));
-            savedRevision = revision;
-        }
-    }
-
-    /** Written last, and only as far as the entries on the disk go. */
-    private void saveProgress(Catalog.Sync sync) throws IOException {
-        long before = progress.sequence();
-        progress.merge(new Catalog.Sync(List.of(), sync.reached(), sync.omitted(), sync.spread()));
-        if (progress.sequence() != before) {
-            write(
-                    PROGRESS,
-                    new Bundle(
-                            List.of(), List.of(), List.of(), progress.since(0).sync()));
-        }
-    }
-
-    private static Bundle entry(RecoveryCore core, VmId vm) {
-        return core.catalog()
-                .bundle(
-                        List.of(vm),
-                        new Catalog.Sync(
-                                core.catalog().entries().latestChange(vm).stream()
-                                        .toList(),
-                                List.of(),
-                                List.of()));
     }
 
     static <T extends Record> Optional<T> load(Path file, Class<T> type) {
@@ -162,11 +45,32 @@ final class ReplicaFiles {
         }
     }
 
-    private void write(String name, Record content) throws IOException {
-        hasUnsynced = true;
-        Path fresh = PrivateFiles.write(
-                directory.resolve("entry.new"),
-                Json.encode(Messages.toMap(content)).getBytes(StandardCharsets.UTF_8));
-        Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    static void write(Path file, Record content) throws IOException {
+        try {
+            DurableFiles.replace(file, Json.encode(Messages.toMap(content)));
+        } catch (IOException e) {
+            throw new IOException(file + ": " + Causes.of(e), e);
+        }
+    }
+
+    /** As {@link HostCommand.LoadCatalog} asks. */
+    static Map<String, Optional<Record>> loadCatalog(Path directory) throws IOException {
+        Map<String, Optional<Record>> all = new LinkedHashMap<>();
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(DurableFiles.privateDirectory(directory), "*.json")) {
+            files.forEach(file ->
+                    all.put(String.valueOf(file.getFileName()), load(file, Bundle.class).map(Record.class::cast)));
+        } catch (IOException | DirectoryIteratorException e) {
+            throw new IOException(directory + ": " + Causes.of(e), e);
+        }
+        load(directory.resolve(CatalogFiles.COPIES), CatalogFiles.Copies.class)
+                .ifPresent(copies -> all.put(CatalogFiles.COPIES, Optional.of(copies)));
+        return all;
+    }
+
+    static void saveCatalog(Path directory, HostCommand.SaveCatalog changes) throws IOException {
+        for (Map.Entry<String, Record> file : changes.files().entrySet()) {
+            write(directory.resolve(file.getKey()), file.getValue());
+        }
     }
 }

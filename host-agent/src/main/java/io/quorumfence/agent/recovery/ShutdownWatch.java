@@ -1,9 +1,13 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,11 +23,11 @@ final class ShutdownWatch implements Runnable {
     private static final long LOOK_MS = 250;
 
     private final Path run;
-    private final Replica replica;
+    private final RecoveryRunner runner;
 
-    ShutdownWatch(Path run, Replica replica) {
+    ShutdownWatch(Path run, RecoveryRunner runner) {
         this.run = run;
-        this.replica = replica;
+        this.runner = runner;
     }
 
     @Override
@@ -35,12 +39,12 @@ final class ShutdownWatch implements Runnable {
                 Thread.sleep(LOOK_MS);
             }
             boolean powersOff = Files.readString(request).strip().equals("poweroff");
-            LOG.info("this host is shutting down, and waits for recovery to migrate its VMs");
-            replica.run(core -> core.shutdown().begin(powersOff, System.nanoTime()));
-            while (Files.exists(request) && replica.call(core -> core.shutdown().waits(System.nanoTime()))) {
+            Future<HostCommand.Done> ready = runner.ask(caller -> new HostInput.ShutdownAsked(powersOff, caller));
+            while (Files.exists(request) && !ready.isDone()) {
                 Thread.sleep(LOOK_MS);
             }
-            replica.run(core -> core.shutdown().proceed());
+            runner.tell(new HostInput.Called(
+                    RecoveryCalls.PROCEED, new RecoveryCalls.Shutdown(powersOff, false), receipt -> {}));
             Files.deleteIfExists(request);
         } catch (IOException e) {
             LOG.warn("VMs will not migrate when this host shuts down: cannot use {}: {}", run, Causes.of(e));

@@ -2,32 +2,32 @@ package io.quorumfence.agent.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.recovery.HealthCommand.Result;
 import io.quorumfence.agent.recovery.core.HostChecks.Verdict;
+import io.quorumfence.agent.recovery.core.step.HostCommand.Health;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HealthCommandTest {
-    private static Result run(String script, Duration timeout) throws InterruptedException {
+    private static Health run(String script, Duration timeout) throws InterruptedException {
         return new HealthCommand(List.of("/bin/sh", "-c", script), timeout).run();
     }
 
-    private static Result run(String script) throws InterruptedException {
+    private static Health run(String script) throws InterruptedException {
         return run(script, Duration.ofMinutes(1));
     }
 
     @Test
     void theFirstWordDecides() throws InterruptedException {
-        assertThat(run("echo ok; echo drain")).isEqualTo(new Result(Verdict.OK, ""));
-        assertThat(run("printf '\\n DRAIN: fan\\0332\\r\\n'")).isEqualTo(new Result(Verdict.DRAIN, "fan 2"));
+        assertThat(run("echo ok; echo drain")).isEqualTo(new Health(Verdict.OK, ""));
+        assertThat(run("printf '\\n DRAIN: fan\\0332\\r\\n'")).isEqualTo(new Health(Verdict.DRAIN, "fan 2"));
         assertThat(run("cat; echo avoid; head -c 300000 /dev/zero").verdict()).isEqualTo(Verdict.AVOID);
     }
 
     @Test
     void nonsenseAndFailuresAreNoAnswer() throws InterruptedException {
         for (String script : List.of("true", "echo drained", "echo secret", "echo drain; exit 2", "printf '\\377'")) {
-            Result result = run(script);
+            Health result = run(script);
             assertThat(result.verdict()).as(script).isEqualTo(Verdict.FAILED);
             assertThat(result.detail()).doesNotContain("secret");
         }
@@ -40,6 +40,6 @@ class HealthCommandTest {
     @Test
     void aCommandThatHangsIsKilledWhateverItHasPrinted() throws InterruptedException {
         assertThat(run("echo drain; exec sleep 60", Duration.ofMillis(200)))
-                .isEqualTo(new Result(Verdict.FAILED, "did not finish within 200ms"));
+                .isEqualTo(new Health(Verdict.FAILED, "did not finish within 200ms"));
     }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
@@ -26,13 +27,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,19 +44,18 @@ class ReplicaFilesTest {
     private static final VmId VM = VmId.of("5f000000-0000-4000-8000-000000000001");
     private static final Scan.Cell CELL = new Scan.Cell(Optional.empty(), Set.of(), true);
 
-    private final Replica replica = replica();
+    private Replica replica;
 
     @TempDir
     private Path directory;
 
-    private static Replica replica() {
-        return new Replica(new RecoveryCore(H1, new UUID(0, 1), List.of(H2)));
+    @BeforeEach
+    void load() {
+        replica = loaded(directory);
     }
 
-    private static Replica loaded(Path from) throws IOException {
-        Replica next = replica();
-        new ReplicaFiles(from, next).load();
-        return next;
+    private static Replica loaded(Path from) {
+        return new Replica(new RecoveryCore(H1, new UUID(0, 1), List.of(H2)), from);
     }
 
     private static Optional<Bundle.Vm> find(Replica in) {
@@ -64,19 +64,9 @@ class ReplicaFilesTest {
 
     @Test
     void theLogLearnsTheNameOfAVmThatEntersTheCatalogOrIsLoaded() throws Exception {
-        Map<VmId, String> names = new HashMap<>();
-        replica.tellNames(names::put);
-        ReplicaFiles files = new ReplicaFiles(directory, replica);
-        files.load();
         run();
-        assertThat(names).containsExactly(Map.entry(VM, "v1"));
-
-        files.save(0);
-        names.clear();
-        Replica restarted = replica();
-        restarted.tellNames(names::put);
-        new ReplicaFiles(directory, restarted).load();
-        assertThat(names).containsExactly(Map.entry(VM, "v1"));
+        assertThat(replica.names).containsExactly(Map.entry(VM, "v1"));
+        assertThat(loaded(directory).names).containsExactly(Map.entry(VM, "v1"));
     }
 
     private void run() {
@@ -108,7 +98,6 @@ class ReplicaFilesTest {
 
         replica.run(core -> core.catalog().merge(bundle));
         replica.run(core -> core.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(VM)), CELL));
-        new ReplicaFiles(directory, replica).save(0);
 
         Bundle.Vm kept = find(loaded(directory)).orElseThrow();
         assertThat(kept.entry().edit())
@@ -120,40 +109,32 @@ class ReplicaFilesTest {
     @Test
     void storesDefinitionsPrivatelyAndSkipsDamagedFiles() throws Exception {
         run();
-        ReplicaFiles files = new ReplicaFiles(directory, replica);
-        files.save(0);
         Path file = directory.resolve("vm-" + VM + ".json");
         Files.writeString(directory.resolve("cut.json"), Files.readString(file).substring(0, 90));
         Replica next = loaded(directory);
         assertThat(find(next)).isPresent().isEqualTo(find(replica));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        assertThat(find(next) + " " + Messages.toMap(next.since(RecoveryCalls.Cursor.START)))
+        assertThat(find(next) + " " + Messages.toMap(next.all()))
                 .doesNotContain("planted");
 
         Scan.Ending stopped = new Scan.Ending(Optional.of(Hypervisor.End.STOPPED), false, false);
         replica.run(core -> core.scanned(new Scan(1, CELL, Map.of(), Map.of(), Map.of(), Map.of(VM, stopped)), 1));
-        files.save(0);
         assertThat(file).content().doesNotContain("planted");
     }
 
     @Test
     void remembersItsDefinitionsAndItsUnconfirmedChangesAcrossARestart() throws Exception {
         run();
-        new ReplicaFiles(directory, replica).save(0);
         Replica next = loaded(directory);
-        replica.updateMarks();
-        next.updateMarks();
-        assertThat(next.marks()).isNotEqualTo(BeatMarks.NONE).isEqualTo(replica.marks());
+        assertThat(next.marks()).isNotEqualTo(BeatMarks.NONE).isEqualTo(replica.call(core -> core.catalog().marks()));
         assertThat(next.call(RecoveryCore::copies)).hasSize(1).isEqualTo(replica.call(RecoveryCore::copies));
     }
 
     @Test
     void remembersThatAnEntryIsBehind() throws Exception {
         run();
-        replica.heard(H2, new BeatMarks(List.of(new BeatMarks.Mark(VM, 1L << 40, 0)), 0));
-        replica.updateMarks();
-        new ReplicaFiles(directory, replica).save(0);
+        replica.step(new HostInput.Heard(H2, new BeatMarks(List.of(new BeatMarks.Mark(VM, 1L << 40, 0)), 0)));
         Optional<HostId> behind =
                 loaded(directory).call(core -> core.catalog().entries().isBehind(VM));
         assertThat(behind).contains(H2);
@@ -162,9 +143,7 @@ class ReplicaFilesTest {
     @Test
     void remembersARestartThatItHasNotHeardOf() throws Exception {
         run();
-        replica.heard(H2, new BeatMarks(List.of(), -(1L << 40)));
-        replica.updateMarks();
-        new ReplicaFiles(directory, replica).save(0);
+        replica.step(new HostInput.Heard(H2, new BeatMarks(List.of(), -(1L << 40))));
         Optional<HostId> behind =
                 loaded(directory).call(core -> core.catalog().entries().isBehind(VM));
         assertThat(behind)
@@ -176,7 +155,6 @@ class ReplicaFilesTest {
     void claimsNoProgressBesideADamagedEntry() throws Exception {
         replica.run(core -> core.catalog()
                 .merge(Bundle.of(new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, 9)), List.of()))));
-        new ReplicaFiles(directory, replica).save(0);
         assertThat(reached()).isEqualTo(9);
         Files.writeString(directory.resolve("vm-" + VM + ".json"), "");
         assertThat(reached()).isZero();
@@ -211,9 +189,7 @@ class ReplicaFilesTest {
     @Test
     void opensACatalogThatCommitFe2305f0Wrote(@TempDir Path released) throws IOException {
         Released.unpack("fe2305f0.zip", released);
-        Catalog.Changes all = loaded(released.resolve("vm-catalog"))
-                .since(RecoveryCalls.Cursor.START)
-                .changes();
+        Catalog.Changes all = loaded(released.resolve("vm-catalog")).all();
         assertThat(all.vms()).singleElement().matches(vm -> vm.at().host().equals(H2) && vm.machine() != null);
         assertThat(all.policies()).extracting(row -> row.policy().hosts()).containsExactly(List.of(H1, H2));
         assertThat(all.origins()).singleElement().matches(origin -> origin.to().equals(H2));
@@ -222,7 +198,7 @@ class ReplicaFilesTest {
     @Test
     void opensACatalogThatCommit9a985148Wrote() throws IOException {
         Replica old = loaded(Path.of("src/test/resources/vm-catalog-9a985148"));
-        Catalog.Changes all = old.since(RecoveryCalls.Cursor.START).changes();
+        Catalog.Changes all = old.all();
         assertThat(all.vms()).hasSize(4).allMatch(entry -> entry.machine() != null);
         assertThat(all.drains()).hasSize(1);
         assertThat(old.call(RecoveryCore::copies)).hasSize(3);
@@ -242,7 +218,7 @@ class ReplicaFilesTest {
     @Test
     void opensACatalogThatCommit6c12e481Wrote() throws IOException {
         Replica old = loaded(Path.of("src/test/resources/vm-catalog-6c12e481"));
-        Catalog.Changes all = old.since(RecoveryCalls.Cursor.START).changes();
+        Catalog.Changes all = old.all();
         assertThat(find(old))
                 .contains(new Bundle.Vm(
                         new VmEntry(
@@ -275,7 +251,6 @@ class ReplicaFilesTest {
     void theOriginOfAVmSurvivesARestart() throws Exception {
         run();
         replica.run(core -> core.shutdown().begin(false, 0));
-        new ReplicaFiles(directory, replica).save(0);
         List<VmOrigin> origins =
                 loaded(directory).call(core -> core.catalog().entries().origins());
         assertThat(origins)

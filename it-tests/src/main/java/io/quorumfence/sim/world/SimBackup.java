@@ -17,14 +17,14 @@ public final class SimBackup {
     private final SimHost host;
     private final Map<VmId, VmSpec> stored;
     private final Set<VmId> autostart;
-    private final SimRecoveryAgent.Files files;
+    private final Map<String, Record> files;
 
     SimBackup(SimRecovery recovery, SimHost host) {
         this.recovery = recovery;
         this.host = host;
         stored = Map.copyOf(recovery.domains(host).stored);
         autostart = Set.copyOf(recovery.domains(host).autostart);
-        files = recovery.agent(host).files;
+        files = Map.copyOf(recovery.agent(host).files);
     }
 
     /** The host must be off. A VM that its owner has deleted since the backup is left out. */
@@ -47,7 +47,8 @@ public final class SimBackup {
         });
         domains.stored.keySet().stream().filter(vm -> !before.containsKey(vm)).forEach(domains.wentBack::add);
         if (own != OwnFiles.STAY) {
-            recovery.agent(host).files = own == OwnFiles.GO_BACK ? files : SimRecoveryAgent.Files.NONE;
+            recovery.agent(host).files.clear();
+            recovery.agent(host).files.putAll(own == OwnFiles.GO_BACK ? files : Map.of());
             recovery.history.lose(host);
         }
         host.note("is restored to " + domains.stored.values() + "; the files of recovery " + own);

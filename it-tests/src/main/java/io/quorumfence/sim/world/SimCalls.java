@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.command.PeerCommand;
@@ -161,7 +162,7 @@ public final class SimCalls {
     private void arrive(SimHost at, RequestObservation request) {
         cell.ceph.ask(at, request);
         if (cell.recovery != null && request instanceof RequestObservation.GrantAsked asked) {
-            cell.recovery.agent(at).now(process -> process.jobs.permitAsked(asked));
+            cell.recovery.agent(at).tell(new HostInput.PermitAsked(asked));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VolumeFact;
 import io.quorumfence.sim.world.VmChange.Kind;
@@ -15,6 +16,9 @@ import java.util.function.Consumer;
 
 /** What one host's libvirt knows in a cell with recovery: stored definitions, those of active VMs, and block jobs. */
 public final class SimDomains implements VmEvents {
+    /** From a change until libvirt's event about it has reached the agent. */
+    private static final long EVENT_NS = 50 * SimCell.MILLI;
+
     final Map<VmId, VmSpec> stored = new TreeMap<>();
     final Set<VmId> autostart = new TreeSet<>();
 
@@ -186,7 +190,7 @@ public final class SimDomains implements VmEvents {
 
     @Override
     public void released(VmId vm) {
-        recovery.agent(host).now(running -> running.core.disks().released(vm, host.nowNs()));
+        recovery.agent(host).tell(new HostInput.DisksReleased(vm));
     }
 
     @Override
@@ -201,6 +205,6 @@ public final class SimDomains implements VmEvents {
 
     @Override
     public void changed() {
-        recovery.agent(host).scanSoon();
+        host.after(EVENT_NS, () -> recovery.agent(host).tell(new HostInput.VmsChanged()));
     }
 }

@@ -40,32 +40,32 @@ final class SimHook {
     void askStart(VmId vm, Optional<SimHost> source, Consumer<Optional<Long>> result) {
         long askedNs = host.nowNs();
         host.cell.ceph.describe(host, vm);
+        SimRecovery recovery = host.cell.recovery;
+        Function<Runnable, Consumer<Boolean>> then =
+                next -> passes -> (passes ? next : (Runnable) () -> result.accept(Optional.empty())).run();
+        Consumer<Optional<Long>> admitted = yes -> {
+            if (yes.isEmpty() || recovery == null || recovery.agent(host).awake().isEmpty()) {
+                result.accept(yes);
+            } else {
+                new SimHookQuestion(host, recovery, vm, source, then.apply(() -> result.accept(yes)))
+                        .aboutDefinition(false);
+            }
+        };
         Runnable admit = () -> {
             listener.accept(source.isPresent() ? "reserve" : "start");
-            ask(
-                    vm,
-                    id -> new RequestObservation.StartAsked(id, vm, source.isPresent(), 0, askedNs),
-                    yes -> result.accept(yes.filter(claim -> !isSuperseded(vm, source.isPresent()))));
+            ask(vm, id -> new RequestObservation.StartAsked(id, vm, source.isPresent(), 0, askedNs), admitted);
         };
-        SimRecovery recovery = host.cell.recovery;
-        Runnable refuse = () -> result.accept(Optional.empty());
         if (recovery == null) {
             admit.run();
-        } else if (host.vms.hasOlderHook) {
-            recovery.agent(host).guard(vm, source.isPresent(), admit, refuse);
+            return;
+        }
+        Runnable guard = () -> new SimHookQuestion(host, recovery, vm, source, then.apply(admit)).aboutDefinition(true);
+        if (host.vms.hasOlderHook) {
+            guard.run();
         } else {
             listener.accept("disks");
-            new SimDiskQuestion(host, recovery, vm, source)
-                    .ask(() -> recovery.agent(host).guard(vm, source.isPresent(), admit, refuse), refuse);
+            new SimHookQuestion(host, recovery, vm, source, then.apply(guard)).aboutDisks();
         }
-    }
-
-    /** The agent asks recovery once more after its fencing core has admitted the start. */
-    private boolean isSuperseded(VmId vm, boolean incoming) {
-        return Optional.ofNullable(host.cell.recovery)
-                .flatMap(recovery -> recovery.agent(host).awake())
-                .flatMap(running -> running.core.startRefusal(vm, incoming, running.view()))
-                .isPresent();
     }
 
     void askArrival(VmId vm, long reservation, Consumer<Optional<Long>> result) {

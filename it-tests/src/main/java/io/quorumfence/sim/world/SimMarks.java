@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Slot;
@@ -30,7 +31,7 @@ final class SimMarks {
                     .ifPresent(process -> on(storage)
                             .put(
                                     round.beat(),
-                                    new Tail(process.marks, host.cell.time.nowNs(), recovery.history.isSteady(host))));
+                                    new Tail(process.steps.published().marks(), host.cell.time.nowNs(), recovery.history.isSteady(host))));
         }
     }
 
@@ -63,10 +64,7 @@ final class SimMarks {
         }
         SimRecoveryAgent agent = recovery.agent(host);
         if (!tail.marks.equals(BeatMarks.NONE)) {
-            agent.present().ifPresent(process -> {
-                process.core.catalog().heard(author, tail.marks);
-                agent.save(process);
-            });
+            agent.present().ifPresent(process -> process.tell(new HostInput.Heard(author, tail.marks)));
         }
         if (tail.isSteady) {
             recovery.history.beatRead(host, host.cell.host(author), tail.begunNs);

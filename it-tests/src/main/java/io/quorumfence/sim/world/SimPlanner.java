@@ -15,12 +15,14 @@ import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.StopCalls;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,12 +30,17 @@ import java.util.function.Function;
 /** One coordinator process with the production planner and gate. It does for the planner what RecoveryLoop does. */
 public final class SimPlanner {
     private static final long TICK_NS = 500 * SimCell.MILLI;
+    private static final long POLL_PAUSE_NS = 100 * SimCell.MILLI;
+    private static final long POLL_LIMIT_NS = 1_200 * SimCell.MILLI;
     private static final long BATCH_NS = 25 * SimCell.MILLI;
 
     private final SimCell cell;
     private final SimRecovery recovery;
     private final SimCoordinator gate;
     private final Planner planner;
+    /** When the open poll of each agent was sent. */
+    private final Map<HostId, Long> polledNs = new HashMap<>();
+
     private final Map<HostId, Cursor> cursors = new HashMap<>();
     private boolean isAlive = true;
     private boolean isStepDue;
@@ -135,15 +142,15 @@ public final class SimPlanner {
 
     /** Sends an operator's edit to the agents. It shows in the planner after their next reports. */
     public void edit(RecoveryCalls.Edit edit) {
-        planner.takers(edit).forEach(host -> tell(host, agent -> agent.core.edit(edit, agent.view())));
+        planner.takers(edit).forEach(host -> tell(host, RecoveryCalls.EDIT, edit));
     }
 
     public void send(StopCalls.Stop order) {
-        tell(order.at().host(), agent -> agent.core.stops().order(order, agent.host.nowNs()));
+        tell(order.at().host(), StopCalls.STOP, order);
     }
 
     public void send(HostId host, StopCalls.CellOrder order) {
-        tell(host, agent -> agent.core.cellShutdown().order(order, agent.host.nowNs()));
+        tell(host, StopCalls.CELL, order);
     }
 
     /** What {@code qf cell shutdown} would send now. */
@@ -159,15 +166,46 @@ public final class SimPlanner {
     private void tick() {
         if (isAlive) {
             for (SimHost host : cell.hosts()) {
-                Cursor seen = cursors.getOrDefault(host.id, Cursor.START);
-                call(host.id, agent -> agent.report(seen), report -> {
-                    cursors.put(host.id, report.feed().next());
-                    planner.reported(host.id, report, gate.nowNs());
-                });
+                long limitNs = POLL_LIMIT_NS + 2 * cell.faults.delayNs;
+                if (cell.time.nowNs() - polledNs.getOrDefault(host.id, -limitNs) >= limitNs) {
+                    poll(host);
+                }
             }
             stepSoon();
             cell.time.after(TICK_NS, this::tick);
         }
+    }
+
+    private void poll(SimHost host) {
+        long sentNs = cell.time.nowNs();
+        polledNs.put(host.id, sentNs);
+        RecoveryCalls.Poll poll = new RecoveryCalls.Poll(cursors.getOrDefault(host.id, Cursor.START), List.of());
+        call(host.id, RecoveryCalls.POLL, poll, RecoveryCalls.Report.class, report -> {
+            if (isAlive && polledNs.replace(host.id, sentNs, cell.time.nowNs())) {
+                cursors.put(host.id, report.feed().next());
+                long before = planner.catalog().sequence();
+                planner.reported(host.id, recovery.withoutDirect.contains(host) ? older(report) : report, gate.nowNs());
+                if (planner.catalog().sequence() != before) {
+                    stepSoon();
+                }
+                cell.time.after(POLL_PAUSE_NS, () -> poll(host));
+            }
+        });
+    }
+
+    /** As an agent would send it that knows no direct permits. */
+    private static RecoveryCalls.Report older(RecoveryCalls.Report report) {
+        RecoveryCalls.Capacity now = report.capacity();
+        RecoveryCalls.Survey survey = Objects.requireNonNull(now.survey());
+        return new RecoveryCalls.Report(
+                report.feed(),
+                new RecoveryCalls.Capacity(
+                        now.trouble(),
+                        now.totalMiB(),
+                        now.availableMiB(),
+                        now.missing(),
+                        now.migrations(),
+                        new RecoveryCalls.Survey(survey.findings(), survey.shutOff(), survey.vitals())));
     }
 
     private void stepSoon() {
@@ -196,8 +234,8 @@ public final class SimPlanner {
         } else if (command instanceof RecoveryCommand.CancelRequest cancel) {
             gate.cancel(cancel.id());
         } else if (command instanceof RecoveryCommand.StartVm start) {
-            call(start.agent(), agent -> agent.jobs.start(start.order()), accepted -> {
-                if (accepted) {
+            call(start.agent(), RecoveryCalls.START, start.order(), RecoveryCalls.Receipt.class, receipt -> {
+                if (receipt.accepted()) {
                     planner.accepted(start.order().permit(), gate.nowNs());
                 }
             });
@@ -208,20 +246,17 @@ public final class SimPlanner {
                         cell.host(move.order().destination()),
                         move.order().vm());
             }
-            call(move.agent(), agent -> agent.migrations.migrate(move.order()), accepted -> {});
+            tell(move.agent(), RecoveryCalls.MIGRATE, move.order());
         } else if (command instanceof RecoveryCommand.ProceedWithShutdown proceed) {
-            tell(proceed.agent(), agent -> agent.core.shutdown().proceed());
+            tell(proceed.agent(), RecoveryCalls.PROCEED, new RecoveryCalls.Shutdown(false, false));
         } else if (command instanceof RecoveryCommand.StopGuest guest) {
             send(guest.order());
         } else if (command instanceof RecoveryCommand.ShutDownCell relayed) {
             send(relayed.agent(), relayed.order());
         } else if (command instanceof RecoveryCommand.Inquire ask) {
-            tell(ask.agent(), agent -> {
-                agent.core.inquiries().ask(ask.inquiry(), agent.host.nowNs());
-                recovery.agent(agent.host).scanSoon();
-            });
+            tell(ask.agent(), InventoryCalls.INQUIRE, ask.inquiry());
         } else if (command instanceof RecoveryCommand.ResetGuest reset) {
-            call(reset.agent(), agent -> agent.health.reset(reset.run()), accepted -> {});
+            tell(reset.agent(), RecoveryCalls.RESET, reset.run());
         } else if (command instanceof RecoveryCommand.DropPermit drop) {
             end(drop.agent(), drop.permit(), false);
         } else if (command instanceof RecoveryCommand.EndReservation failed) {
@@ -239,14 +274,8 @@ public final class SimPlanner {
                                 && back.entry().vm().equals(move.order().vm()));
     }
 
-    private void tell(HostId host, Consumer<SimRecoveryProcess> order) {
-        call(
-                host,
-                agent -> {
-                    order.accept(agent);
-                    return true;
-                },
-                accepted -> {});
+    private void tell(HostId host, String path, Record order) {
+        call(host, path, order, RecoveryCalls.Receipt.class, receipt -> {});
     }
 
     private void end(HostId agent, long permit, boolean idle) {
@@ -254,7 +283,7 @@ public final class SimPlanner {
                 gate.place, cell.host(agent), id -> new RequestObservation.EndAsked(id, permit, idle), reply -> {});
     }
 
-    private <T> void call(HostId id, Function<SimRecoveryProcess, T> question, Consumer<T> answered) {
-        recovery.agent(cell.host(id)).call(gate.place, question, answered);
+    private <T extends Record> void call(HostId id, String path, Record request, Class<T> type, Consumer<T> answered) {
+        recovery.agent(cell.host(id)).call(gate.place, path, request, type, answered);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.recovery.core.VmLookup;
+import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.HostId;
@@ -113,7 +114,7 @@ public final class SimRecovery {
 
     /** A host that is off loses its catalog and its stored definitions. */
     public void reinstall(SimHost host) {
-        agent(host).files = SimRecoveryAgent.Files.NONE;
+        agent(host).files.clear();
         List.copyOf(domains(host).stored.keySet()).forEach(domains(host)::undefine);
         history.forget(host);
     }
@@ -134,8 +135,8 @@ public final class SimRecovery {
 
     /** As {@code qf vm define --force}, with this definition or else the catalog's. */
     public void choose(SimHost host, VmId vm, Optional<VmSpec> spec) {
-        agent(host).now(process -> {
-            VmLookup found = VmLookup.of(new VmLookup.Request(vm.toString()), process.core, process.view());
+        agent(host).call(VmLookup.PATH, new VmLookup.Request(vm.toString()), answer -> {
+            VmLookup found = (VmLookup) answer;
             VmSpec chosen = spec.orElseGet(
                     () -> images.read(found.matches().get(0).definition().persistent()));
             domains(host).stored.put(vm, chosen);
@@ -144,16 +145,16 @@ public final class SimRecovery {
                     host,
                     chosen,
                     () -> chosen.equals(domains(host).stored.get(vm)));
-            process.core.defined(new VmLookup.Defined(vm, chosen.text()), host.nowNs());
+            agent(host).call(VmLookup.DEFINED, new VmLookup.Defined(vm, chosen.text()), receipt -> {});
         });
     }
 
     /** As {@code qf vm retry --force}. */
     public void force(SimHost through, VmId vm) {
-        agent(through).now(process -> {
+        agent(through).awake().ifPresent(process -> {
             RecoveryCalls.Run run =
                     new RecoveryCalls.Run(vm, process.core.catalog().entries().lastRun(vm));
-            process.core.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null), process.view());
+            process.call(RecoveryCalls.EDIT, new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null), any -> {});
         });
     }
 
@@ -161,25 +162,25 @@ public final class SimRecovery {
     public void drain(SimHost host) {
         Catalog.Drain drain = new Catalog.Drain(host.id, 1, true, "operator", "");
         RecoveryCalls.Edit edit = new RecoveryCalls.Edit(List.of(), List.of(drain), List.of());
-        agent(host).now(process -> process.core.edit(edit, process.view()));
+        agent(host).call(RecoveryCalls.EDIT, edit, receipt -> {});
     }
 
     /** A plain reboot or poweroff, which first waits for the agent as qf-drain does. */
     public void shutDown(SimHost host, boolean powersOff, long offNs) {
         draining.add(host.id);
-        agent(host).now(process -> process.core.shutdown().begin(powersOff, host.nowNs()));
-        awaitDrain(host, cell.time.nowNs() + DRAIN_WAIT_NS, offNs);
+        Set<SimRecoveryProcess> waiting = new HashSet<>();
+        agent(host).awake().ifPresent(process -> {
+            waiting.add(process);
+            process.tell(new HostInput.ShutdownAsked(powersOff, done -> waiting.clear()));
+        });
+        awaitDrain(host, waiting, cell.time.nowNs() + DRAIN_WAIT_NS, offNs);
     }
 
-    private void awaitDrain(SimHost host, long endNs, long offNs) {
-        if (cell.time.nowNs() < endNs
-                && agent(host)
-                        .present()
-                        .filter(process -> process.core.shutdown().waits(host.nowNs()))
-                        .isPresent()) {
-            host.after(BATCH_NS, () -> awaitDrain(host, endNs, offNs));
+    private void awaitDrain(SimHost host, Set<SimRecoveryProcess> waiting, long endNs, long offNs) {
+        if (cell.time.nowNs() < endNs && agent(host).present().filter(waiting::contains).isPresent()) {
+            host.after(BATCH_NS, () -> awaitDrain(host, waiting, endNs, offNs));
         } else {
-            agent(host).now(process -> process.core.shutdown().proceed());
+            agent(host).call(RecoveryCalls.PROCEED, new RecoveryCalls.Shutdown(false, false), receipt -> {});
             links.transfers.stream().filter(transfer -> transfer.from == host).forEach(SimTransfer::abort);
             draining.remove(host.id);
             host.shutDown(offNs);
@@ -201,17 +202,21 @@ public final class SimRecovery {
             isFollowDue = true;
             cell.time.after(BATCH_NS, () -> {
                 isFollowDue = false;
-                agents.forEach(agent -> agent.now(SimRecoveryProcess::follow));
+                follow();
             });
         }
+    }
+
+    private void follow() {
+        agents.forEach(agent -> agent.awake().ifPresent(process -> process.feeds.follow()));
     }
 
     private void tick() {
         domains.forEach(SimDomains::look);
         guests.look();
-        agents.forEach(agent -> agent.now(SimRecoveryProcess::tick));
+        follow();
         history.look(host -> !host.vms.libvirtHangs
-                && agent(host).awake().filter(SimRecoveryProcess::isWatching).isPresent());
+                && agent(host).awake().filter(process -> process.steps.isWatching()).isPresent());
         cell.time.after(TICK_NS, this::tick);
     }
 

@@ -1,38 +1,25 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.Bundle;
-import io.quorumfence.agent.recovery.core.HostCatalog;
-import io.quorumfence.agent.recovery.core.LocalCopy;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.Catalog;
-import io.quorumfence.model.recovery.StoredVm;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Recovery on one host across its agent's processes: the catalog on its disk, and the calls that reach it. */
 final class SimRecoveryAgent {
-    private static final long SOON_NS = 50 * SimCell.MILLI;
-
-    /** What the host's disk holds. */
-    record Files(Bundle catalog, @Nullable List<LocalCopy> copies) {
-        static final Files NONE = new Files(Bundle.of(List.of()), null);
-    }
 
     final SimHost host;
     final Map<VmId, SimMigrations.Note> migrationNotes = new TreeMap<>();
     boolean areFeedsStalled;
-    Files files = Files.NONE;
+    /** The catalog's files on the host's disk, by name. */
+    final Map<String, Record> files = new TreeMap<>();
 
     private final SimRecovery recovery;
     private @Nullable SimRecoveryProcess process;
-    private long savedSequence;
-    private long savedRevision;
-    private long scanDueNs;
 
     SimRecoveryAgent(SimHost host, SimRecovery recovery) {
         this.host = host;
@@ -45,71 +32,58 @@ final class SimRecoveryAgent {
             return Optional.empty();
         }
         if (process == null || process.number != host.agent.process()) {
-            process = new SimRecoveryProcess(host, recovery);
-            process.core.catalog().merge(files.catalog);
-            Optional.ofNullable(files.copies).ifPresent(process.core::remember);
-            savedSequence = process.core.catalog().entries().sequence();
-            savedRevision = 0;
-            process.marks = process.core.catalog().marks();
-            process.migrations.adopt();
-            recovery.stops.adopt(process);
+            SimRecoveryProcess fresh = new SimRecoveryProcess(host, recovery);
+            process = fresh;
+            serveFiles(fresh);
+            fresh.tell(new HostInput.Started());
+            fresh.tell(new HostInput.HealthWanted(true));
         }
         return Optional.of(process);
+    }
+
+    private void serveFiles(SimRecoveryProcess of) {
+        of.answer(HostCommand.FindCatalog.class, any -> true);
+        of.answer(HostCommand.Inherit.class, any -> {
+            migrationNotes.values().removeIf(note -> note.boot() != host.boots);
+            return new HostCommand.Inherited(
+                    recovery.stops.saved(host),
+                    migrationNotes.values().stream().map(SimMigrations.Note::note).toList());
+        });
+        of.answer(HostCommand.LoadCatalog.class, any -> {
+            Map<String, Optional<Record>> all = new TreeMap<>();
+            files.forEach((name, content) -> all.put(name, Optional.of(content)));
+            return all;
+        });
+        of.run(HostCommand.SaveCatalog.class, save -> {
+            files.putAll(save.files());
+            recovery.followSoon();
+        });
     }
 
     Optional<SimRecoveryProcess> awake() {
         return host.agent.isResponsive() ? present() : Optional.empty();
     }
 
-    /** Writes what has changed to the disk, and wakes the peers' long polls. */
-    void save(SimRecoveryProcess from) {
-        if (from.core.copiesRevision() != savedRevision) {
-            savedRevision = from.core.copiesRevision();
-            files = new Files(files.catalog, from.core.copies());
-        }
-        HostCatalog catalog = from.core.catalog();
-        if (catalog.entries().sequence() != savedSequence) {
-            savedSequence = catalog.entries().sequence();
-            Catalog.Changes all = catalog.entries().since(0);
-            Bundle saved = new Bundle(
-                    all.vms().stream()
-                            .flatMap(entry -> catalog.find(entry.vm()).stream())
-                            .toList(),
-                    all.policies(),
-                    all.drains(),
-                    all.sync(),
-                    all.origins(),
-                    catalog.bundle(all.storedVms().stream().map(StoredVm::vm).toList(), null)
-                            .stored());
-            files = new Files(saved, files.copies);
-            recovery.followSoon();
-        }
+    /** The input is lost if the agent does not answer at once. */
+    void tell(HostInput input) {
+        awake().ifPresent(running -> running.tell(input));
     }
 
-    void now(Consumer<SimRecoveryProcess> action) {
-        awake().ifPresent(running -> {
-            action.accept(running);
-            save(running);
-        });
-    }
-
-    void scanSoon() {
-        if (host.cell.time.nowNs() >= scanDueNs) {
-            scanDueNs = host.cell.time.nowNs() + SOON_NS;
-            host.after(SOON_NS, () -> now(SimRecoveryProcess::scan));
-        }
+    /** A call of {@code qf} on the host itself. */
+    void call(String path, Record request, HostInput.Caller<Record> caller) {
+        tell(new HostInput.Called(path, request, caller));
     }
 
     /** A call from a peer or a coordinator. It is lost if the agent does not answer at once. */
-    <T> void call(int from, Function<SimRecoveryProcess, T> question, Consumer<T> answered) {
+    <T extends Record> void call(int from, String path, Record request, Class<T> type, Consumer<T> answered) {
         SimNetwork network = host.cell.network;
         network.call(
                 from,
                 host.index,
-                () -> now(running -> {
-                    T answer = question.apply(running);
-                    network.answer(host.index, from, () -> answered.accept(answer));
-                }));
+                () -> call(
+                        path,
+                        request,
+                        answer -> network.answer(host.index, from, () -> answered.accept(type.cast(answer)))));
     }
 
     /** Whether the other host is off, and {@code qf status} on this one says that it is suspected. */
@@ -117,34 +91,5 @@ final class SimRecoveryAgent {
         return !other.powered
                 && awake().filter(running -> running.view().suspects().contains(other.id))
                         .isPresent();
-    }
-
-    /** Answers the hook as StartGuard does. The hook refuses by itself if no answer comes within its deadline. */
-    void guard(VmId vm, boolean incoming, Runnable passes, Runnable refuses) {
-        guard(vm, incoming, 0, passes, refuses);
-    }
-
-    private void guard(VmId vm, boolean incoming, long waitedNs, Runnable passes, Runnable refuses) {
-        SimRecoveryProcess running = awake().orElse(null);
-        if (waitedNs >= host.config.hook().deadline().toNanos()) {
-            refuses.run();
-        } else if (running == null
-                || (running.core.dependsOnPeers(vm)
-                        && !running.hasNews()
-                        && waitedNs < SimRecoveryProcess.NEWS_WAIT_NS)) {
-            host.after(SOON_NS, () -> guard(vm, incoming, waitedNs + SOON_NS, passes, refuses));
-        } else {
-            running.core
-                    .startRefusal(vm, incoming, running.view())
-                    .ifPresentOrElse(
-                            why -> {
-                                host.note("definition-superseded: " + why);
-                                refuses.run();
-                            },
-                            () -> {
-                                recovery.domains(host).passedGuard(vm);
-                                passes.run();
-                            });
-        }
     }
 }

@@ -2,76 +2,138 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
-import io.quorumfence.agent.recovery.host.Definition;
-import io.quorumfence.agent.recovery.host.Hypervisor;
-import io.quorumfence.model.Capability;
+import io.quorumfence.agent.recovery.core.step.Call;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.recovery.core.step.HostRecovery;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.VmId;
-import io.quorumfence.model.observation.RequestObservation;
-import io.quorumfence.model.recovery.BeatMarks;
-import io.quorumfence.model.recovery.RecoveryCalls;
-import io.quorumfence.model.recovery.VmEntry;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Drives the production recovery core of one agent process, as RecoveryAgent and HostActions do. */
+/** Steps the production recovery of one agent process, and hands its commands to the simulated host. */
 final class SimRecoveryProcess {
-    static final long NEWS_WAIT_NS = 10_000 * SimCell.MILLI;
-    private static final long SCAN_NS = 900 * SimCell.MILLI;
-    private static final long ACTION_NS = 50 * SimCell.MILLI;
-    private static final long PROBE_NS = 5_000 * SimCell.MILLI;
+
+    /** How the host ends one command. */
+    interface End<R> {
+        void with(R result);
+
+        void fails(Call.Failure failure);
+    }
 
     final SimHost host;
     final int number;
+    /** For reading only. */
     final RecoveryCore core;
-    final SimScans scans;
-    final SimJobs jobs;
-    final SimMigrations migrations;
-    final SimHealthWatch health;
-    BeatMarks marks = BeatMarks.NONE;
 
-    private final SimRecovery recovery;
-    private final List<SimFeed> feeds;
-    private final String name;
-    private final long begunNs;
-    private boolean isWatching;
-    private long scanNs;
+    final HostRecovery steps;
+    final SimHypervisor hypervisor;
+    final SimFeeds feeds;
+    private final Map<Class<?>, Consumer<Call<?>>> adapters = new IdentityHashMap<>();
+    private final Deque<HostInput> inbox = new ArrayDeque<>();
+    private boolean isStepping;
+    private long wakeNs = Long.MAX_VALUE;
 
     SimRecoveryProcess(SimHost host, SimRecovery recovery) {
         this.host = host;
-        this.recovery = recovery;
         number = host.agent.process();
-        name = Integer.toString(number);
-        begunNs = host.cell.time.nowNs();
         List<HostId> peers =
                 host.config.hosts().stream().filter(id -> !id.equals(host.id)).toList();
         core = new RecoveryCore(host.id, host.bootId, peers);
-        scans = new SimScans(host, recovery);
-        jobs = new SimJobs(this, recovery);
-        migrations = new SimMigrations(this, recovery);
-        health = new SimHealthWatch(this, recovery);
-        feeds = peers.stream()
-                .map(peer -> new SimFeed(this, recovery.agent(host.cell.host(peer))))
-                .toList();
+        steps = new HostRecovery(core, Integer.toString(number));
+        run(HostCommand.Reply.class, reply -> reply.delivery().run());
+        run(HostCommand.Log.class, log -> host.note(log.text()));
+        run(HostCommand.LearnNames.class, names -> {});
+        run(HostCommand.ReportBug.class, report -> {
+            throw report.bug();
+        });
+        hypervisor = new SimHypervisor(this, recovery);
+        feeds = new SimFeeds(this, recovery);
+        new SimMigrations(this, recovery).serve();
+        recovery.stops.serve(this);
     }
 
-    /** Runs in this process only, later if it is paused, and saves what has changed. */
-    void run(Runnable action) {
-        host.after(
-                0,
-                () -> host.agent.run(number, () -> {
-                    action.run();
-                    recovery.agent(host).save(this);
-                }));
+    @SuppressWarnings("unchecked") // A call has the type of its command's result.
+    <R, C extends HostCommand<R>> void serve(Class<C> type, BiConsumer<C, End<R>> adapter) {
+        adapters.put(type, any -> adapter.accept(type.cast(any.command()), new End<>() {
+            @Override
+            public void with(R result) {
+                tell(((Call<R>) any).succeeded(result));
+            }
+
+            @Override
+            public void fails(Call.Failure failure) {
+                tell(any.failed(failure));
+            }
+        }));
     }
 
+    /** For a command that takes no time. */
+    <R, C extends HostCommand<R>> void answer(Class<C> type, Function<C, R> adapter) {
+        serve(type, (command, end) -> end.with(adapter.apply(command)));
+    }
+
+    <C extends HostCommand<HostCommand.Done>> void run(Class<C> type, Consumer<C> action) {
+        answer(type, command -> {
+            action.accept(command);
+            return HostCommand.Done.DONE;
+        });
+    }
+
+    /** Reaches this process only, and later if it is paused. */
+    void tell(HostInput input) {
+        if (host.isFrozen()) {
+            host.after(0, () -> tell(input));
+            return;
+        }
+        host.agent.run(number, () -> {
+            inbox.add(input);
+            if (!isStepping) {
+                isStepping = true;
+                drain();
+                isStepping = false;
+            }
+        });
+    }
+
+    /** Sends a request as the agent's API does. */
+    void call(String path, Record request, HostInput.Caller<Record> caller) {
+        tell(new HostInput.Called(path, request, caller));
+    }
+
+    /** Runs in this process only, and later if it is paused. */
     void after(long delayNs, Runnable action) {
-        host.after(delayNs, () -> run(action));
+        host.after(delayNs, () -> host.agent.run(number, action));
+    }
+
+    private void drain() {
+        long steppedNs = 0;
+        while (!inbox.isEmpty() && host.agent.isUp() && host.agent.process() == number) {
+            steppedNs = host.nowNs();
+            steps.step(inbox.remove(), this::view, steppedNs)
+                    .forEach(call -> Objects.requireNonNull(adapters.get(call.command().getClass()))
+                            .accept(call));
+        }
+        long dueNs = steppedNs + steps.idleNs();
+        if (dueNs < wakeNs && steps.idleNs() < TimeUnit.DAYS.toNanos(1)) {
+            wakeNs = dueNs;
+            after(Math.max(1, host.clock.trueAt(dueNs) - host.cell.time.nowNs()), () -> {
+                if (wakeNs == dueNs) {
+                    wakeNs = Long.MAX_VALUE;
+                    tell(new HostInput.Tick());
+                }
+            });
+        }
     }
 
     Scan.Cell view() {
@@ -85,175 +147,5 @@ final class SimRecoveryProcess {
                 AgentFacts.unstartedPermits(state),
                 AgentFacts.presentVms(state),
                 AgentFacts.isAnyArmed(state));
-    }
-
-    /** Whether it has the peers' catalogs and, by joining, has read their beats. */
-    boolean hasNews() {
-        return hasTriedPeers() && view().hasJoined(host.id, host.bootId);
-    }
-
-    boolean hasTriedPeers() {
-        return feeds.stream().allMatch(SimFeed::isTried);
-    }
-
-    boolean isWatching() {
-        return isWatching;
-    }
-
-    void follow() {
-        if (!recovery.agent(host).areFeedsStalled) {
-            feeds.forEach(SimFeed::follow);
-        }
-    }
-
-    void tick() {
-        follow();
-        health.tick();
-        isWatching = isWatching || hasNews() || host.cell.time.nowNs() - begunNs >= NEWS_WAIT_NS;
-        if (host.cell.time.nowNs() >= scanNs) {
-            scan();
-        }
-        if (isWatching) {
-            recovery.stops.tick(this);
-        }
-        if (isWatching && host.vms.libvirtHangs) {
-            core.unattendedEnds(view(), host.nowNs()).stream()
-                    .filter(entry -> host.vms.endOf(entry.vm()) == VmEntry.State.CRASHED)
-                    .forEach(core::crashedUnattended);
-        }
-    }
-
-    void scan() {
-        if (isWatching && !host.vms.libvirtHangs) {
-            scanNs = host.cell.time.nowNs() + SCAN_NS;
-            core.scanned(scans.take(core, view()), host.nowNs()).forEach(this::carryOut);
-            marks = core.catalog().marks();
-        }
-    }
-
-    private void carryOut(HostAction action) {
-        SimDomains domains = recovery.domains(host);
-        if (action instanceof HostAction.Note note) {
-            host.note(note.text());
-        } else if (action instanceof HostAction.EndPermit end) {
-            endPermit(end.permit(), true);
-        } else if (action instanceof HostAction.Restore restore) {
-            after(ACTION_NS, () -> restore(restore.vm(), restore.extras().autostart()));
-        } else if (action instanceof HostAction.RemoveDefinition old) {
-            after(
-                    ACTION_NS,
-                    () -> domains.stored(old.vm())
-                            .filter(spec -> spec.text().equals(old.digest()) && !host.vms.isActive(old.vm()))
-                            .ifPresent(spec -> {
-                                host.note("recovery removes " + spec + ": " + old.why());
-                                domains.undefine(old.vm());
-                                recovery.watch.removedByRecovery(host, spec);
-                            }));
-        } else if (action instanceof HostAction.AdoptDefinition adopt) {
-            after(ACTION_NS, () -> adopt(adopt.vm(), adopt.source()));
-        } else if (action instanceof HostAction.UpdateDisks update) {
-            after(ACTION_NS, () -> updateDisks(update));
-        } else if (action instanceof HostAction.Receive receive) {
-            after(ACTION_NS, () -> receive(receive.launch()));
-        } else if (action instanceof HostAction.AbortArrival abort) {
-            after(ACTION_NS, () -> {
-                if (host.vms.isArriving(abort.vm()) && host.vms.domainId(abort.vm()) == abort.id()) {
-                    host.vms.stop(abort.vm());
-                }
-            });
-        }
-    }
-
-    private void receive(Hypervisor.Launch launch) {
-        SimDomains domains = recovery.domains(host);
-        VmId vm = launch.vm();
-        boolean isAsExpected = !host.vms.isActive(vm)
-                && domains.stored(vm).map(VmSpec::text).orElse("").equals(launch.stored());
-        if (isAsExpected) {
-            domains.stored.put(vm, recovery.images.read(launch.definition().persistent()));
-            if (launch.definition().extrasOrNone().autostart()) {
-                domains.autostart.add(vm);
-            }
-        }
-        after(
-                ACTION_NS,
-                () -> core.inquiries()
-                        .received(
-                                vm,
-                                isAsExpected ? Optional.empty() : Optional.of("it was just started or edited"),
-                                host.nowNs()));
-    }
-
-    private void adopt(VmId vm, Definition source) {
-        SimDomains domains = recovery.domains(host);
-        domains.running(vm).filter(live -> domains.stored(vm).isEmpty()).ifPresent(live -> {
-            VmSpec spec = recovery.images.read(source.persistent());
-            domains.defineWithDisksOf(
-                    spec,
-                    live,
-                    !spec.disk().equals(recovery.images.read(source.live()).disk()));
-            if (source.extrasOrNone().autostart()) {
-                domains.autostart.add(vm);
-            }
-        });
-    }
-
-    private void updateDisks(HostAction.UpdateDisks update) {
-        SimDomains domains = recovery.domains(host);
-        VmSpec current = domains.running(update.vm())
-                .orElseGet(() -> recovery.images.read(update.current().live()));
-        domains.stored(update.vm())
-                .filter(spec -> spec.text().equals(update.digest()))
-                .ifPresent(spec -> domains.defineWithDisksOf(
-                        spec, current, update.pending().contains(spec.disk().need())));
-    }
-
-    private void restore(VmId vm, boolean autostart) {
-        SimDomains domains = recovery.domains(host);
-        domains.running(vm).ifPresent(spec -> {
-            if (autostart && domains.stored(vm).isPresent()) {
-                domains.autostart.add(vm);
-            }
-            recovery.history.add(VmChange.Kind.DETAIL, host, spec, recovery.owners.whileItRuns(host, vm));
-        });
-        core.restored(vm, host.nowNs());
-        domains.changed();
-    }
-
-    void endPermit(long permit, boolean idle) {
-        host.cell.calls.local(
-                host, SimCalls.TIMEOUT_NS, id -> new RequestObservation.EndAsked(id, permit, idle), reply -> {});
-    }
-
-    RecoveryCalls.Cursor cursor() {
-        return new RecoveryCalls.Cursor(name, core.catalog().entries().sequence());
-    }
-
-    RecoveryCalls.Feed since(RecoveryCalls.Cursor seen) {
-        return new RecoveryCalls.Feed(
-                cursor(), core.catalog().entries().since(seen.process().equals(name) ? seen.sequence() : 0));
-    }
-
-    RecoveryCalls.Report report(RecoveryCalls.Cursor seen) {
-        String trouble = core.isAnswering(host.nowNs()) ? "" : "gets no answer from libvirt";
-        boolean hasOtherExport = recovery.domains(host).otherExportNs <= host.cell.time.nowNs() - PROBE_NS;
-        core.mover().surveyed(recovery.links.links(), recovery.links.sizes(host));
-        RecoveryCalls.Survey survey = core.survey(
-                part -> SimImages.sight(part, hasOtherExport).with(recovery.domains(host).facts), host.nowNs());
-        return new RecoveryCalls.Report(
-                since(seen),
-                new RecoveryCalls.Capacity(
-                        host.tmpfs.isShuttingDown || core.isShuttingDown() ? "is shutting down" : trouble,
-                        recovery.links.hostMiB,
-                        recovery.links.hostMiB,
-                        List.of(),
-                        core.mover().underWay(),
-                        recovery.withoutDirect.contains(host)
-                                ? new RecoveryCalls.Survey(survey.findings(), survey.shutOff(), survey.vitals())
-                                : survey),
-                recovery.withoutDirect.contains(host) ? null : Capability.announced(),
-                recovery.withoutDirect.contains(host)
-                        ? null
-                        : core.cellShutdown().progress(host.nowNs()));
     }
 }

@@ -2,6 +2,7 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
@@ -35,34 +36,34 @@ final class SimScans {
         links = recovery.links;
     }
 
-    Scan take(RecoveryCore core, Scan.Cell cell) {
+    HostCommand.Listing list() {
         Map<VmId, Hypervisor.Active> active = new HashMap<>();
         Map<VmId, Hypervisor.Stored> stored = new HashMap<>();
+        for (VmId vm : host.vms.active().toList()) {
+            long id = host.vms.domainId(vm);
+            boolean isMigrated = host.vms.isArriving(vm) || domains.migratedRuns.getOrDefault(vm, -1L) == id;
+            active.put(vm, new Hypervisor.Active(id, domains.isSettled(vm), isMigrated));
+        }
+        seen.keySet().retainAll(active.keySet());
+        domains.stored.forEach((vm, spec) -> stored.put(
+                vm,
+                new Hypervisor.Stored(
+                        spec.name(), spec.text(), List.of(spec.disk().need()), false, domains.hasAutostart(vm))));
+        return new HostCommand.Listing(active, stored);
+    }
+
+    Scan describe(HostCommand.Describe scan) {
         Map<VmId, Scan.Described> described = new HashMap<>();
         Map<VmId, Scan.Ending> ended = new HashMap<>();
-        host.vms.active().forEach(vm -> {
-            active.put(
-                    vm,
-                    new Hypervisor.Active(
-                            host.vms.domainId(vm),
-                            domains.isSettled(vm),
-                            host.vms.isArriving(vm)
-                                    || domains.migratedRuns.getOrDefault(vm, -1L) == host.vms.domainId(vm)));
-            domains.running(vm).ifPresent(spec -> described.put(vm, describe(spec, leftovers(spec, core))));
-        });
-        seen.keySet().retainAll(active.keySet());
-        domains.stored.forEach((vm, spec) -> {
-            stored.put(
-                    vm,
-                    new Hypervisor.Stored(
-                            spec.name(), spec.text(), List.of(spec.disk().need()), false, domains.hasAutostart(vm)));
-        });
-        core.toDescribe(stored, active.keySet(), cell, host.nowNs())
-                .forEach(vm -> described.put(vm, describe(domains.stored(vm).orElseThrow(), List.of())));
-        core.expected().keySet().stream()
-                .filter(vm -> !active.containsKey(vm))
-                .forEach(vm -> ended.put(vm, ending(vm, host.vms.endOf(vm))));
-        return new Scan(host.nowNs(), cell, active, stored, described, ended);
+        HostCommand.Listing listing = scan.listing();
+        for (VmId vm : listing.active().keySet()) {
+            Optional<VmEntry> published = Optional.ofNullable(scan.published().get(vm));
+            domains.running(vm).ifPresent(spec -> described.put(vm, describe(spec, leftovers(spec, published))));
+        }
+        scan.inactive()
+                .forEach(vm -> domains.stored(vm).ifPresent(spec -> described.put(vm, describe(spec, List.of()))));
+        scan.ended().forEach(run -> ended.put(run.vm(), ending(run.vm(), host.vms.endOf(run.vm()))));
+        return new Scan(scan.begunNs(), scan.cell(), listing.active(), listing.stored(), described, ended);
     }
 
     Map<String, Part.Sight> sights(List<Part> parts) {
@@ -98,10 +99,10 @@ final class SimScans {
                 leftovers);
     }
 
-    private List<Machine.Leftover> leftovers(VmSpec spec, RecoveryCore core) {
+    private List<Machine.Leftover> leftovers(VmSpec spec, Optional<VmEntry> published) {
         List<String> chain = paths(images.parts(spec));
         Set<String> all = seen.computeIfAbsent(
-                spec.vm(), vm -> new LinkedHashSet<>(paths(core.publishedParts(vm, images.parts(spec)))));
+                spec.vm(), vm -> new LinkedHashSet<>(paths(RecoveryCore.publishedParts(published, host.id, images.parts(spec)))));
         all.addAll(chain);
         return all.stream()
                 .filter(image -> !chain.contains(image))

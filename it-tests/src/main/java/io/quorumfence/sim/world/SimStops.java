@@ -1,22 +1,18 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.CellShutdown;
 import io.quorumfence.agent.recovery.core.GuestStops;
-import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Stops guests and powers hosts off for the agents' cores, as StopRunner does, and plays the guests' part in that. */
+/** Stops guests and powers hosts off for the agents' cores, and plays the guests' part in that. */
 public final class SimStops {
     private static final long SHUTDOWN_NS = 3_000 * SimCell.MILLI;
 
@@ -35,7 +31,7 @@ public final class SimStops {
     /** What systemd does when an agent asks for a power-off. */
     public Consumer<SimHost> powerOff;
 
-    private record Saved(UUID bootId, List<GuestStops.Pending> guests, CellShutdown.@Nullable Taken cell) {}
+    private record Saved(UUID bootId, HostCommand.Stops stops) {}
 
     private final SimRecovery recovery;
     private final Map<HostId, Saved> saved = new HashMap<>();
@@ -45,37 +41,26 @@ public final class SimStops {
         powerOff = host -> recovery.shutDown(host, true, TimeUnit.DAYS.toNanos(1));
     }
 
-    void adopt(SimRecoveryProcess process) {
-        Saved found = saved.get(process.host.id);
-        if (found != null && found.bootId.equals(process.host.bootId)) {
-            process.core.stops().adopt(found.guests);
-            Optional.ofNullable(found.cell)
-                    .ifPresent(cell -> process.core.cellShutdown().adopt(cell, process.host.nowNs()));
-        }
+    /** What an earlier agent process of this boot has left. */
+    HostCommand.Stops saved(SimHost host) {
+        Saved found = saved.get(host.id);
+        return found != null && found.bootId.equals(host.bootId) ? found.stops : HostCommand.Stops.NONE;
     }
 
-    void tick(SimRecoveryProcess process) {
+    void serve(SimRecoveryProcess process) {
         SimHost host = process.host;
-        RecoveryCore core = process.core;
-        RecoveryCore.DueStops due = core.dueStops(process.view(), host.nowNs());
-        saved.put(
-                host.id,
-                new Saved(
-                        host.bootId, core.stops().pending(), core.cellShutdown().taken()));
-        for (GuestStops.Step step : due.steps()) {
+        process.run(HostCommand.Stops.class, stops -> saved.put(host.id, new Saved(host.bootId, stops)));
+        process.run(HostCommand.PowerOff.class, any -> powerOff.accept(host));
+        process.run(HostCommand.StopGuest.class, it -> {
             if (!host.vms.libvirtHangs) {
                 carryOut(
                         host,
-                        step,
-                        core.stops().pending().stream()
-                                .anyMatch(stop -> stop.order().vm().equals(step.vm())
+                        it.step(),
+                        saved(host).guests().stream()
+                                .anyMatch(stop -> stop.order().vm().equals(it.step().vm())
                                         && stop.order().plan() == null));
             }
-            core.stops().done(step, "", host.nowNs());
-        }
-        if (due.powersOff()) {
-            powerOff.accept(host);
-        }
+        });
     }
 
     private void carryOut(SimHost host, GuestStops.Step step, boolean byOwner) {

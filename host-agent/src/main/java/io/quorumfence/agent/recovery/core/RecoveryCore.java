@@ -27,12 +27,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** One agent process's part in recovery. It does no I/O. One thread at a time calls it and its components. */
+/** One agent process's part in recovery. Its step, {@code HostRecovery}, calls it and its components. */
 public final class RecoveryCore {
     /** A hypervisor that has not answered for this long may have lost track of a start. */
     public static final long SILENT_NS = TimeUnit.SECONDS.toNanos(8);
 
     private final HostId self;
+    private final StopCalls.Boot boot;
+    private final List<HostId> peers;
     private final HostCatalog catalog;
     private final Jobs jobs = new Jobs();
     private final VmTracker tracker;
@@ -58,6 +60,8 @@ public final class RecoveryCore {
     /** @param peers the other members of the cell */
     public RecoveryCore(HostId self, UUID bootId, List<HostId> peers) {
         this.self = self;
+        this.peers = List.copyOf(peers);
+        boot = new StopCalls.Boot(self, bootId);
         catalog = new HostCatalog(self, peers);
         tracker = new VmTracker(self, bootId, catalog);
         acts = new OwnerActs(self, bootId, catalog);
@@ -67,10 +71,22 @@ public final class RecoveryCore {
         inquiries = new Inquiries(self, catalog, stored, jobs);
         starter = new VmStarter(self, catalog, tracker, stored, acts, disks, inquiries, jobs);
         stops = new GuestStops(catalog, tracker, jobs);
-        cellShutdown = new CellShutdown(new StopCalls.Boot(self, bootId), catalog, tracker, jobs, stops);
+        cellShutdown = new CellShutdown(boot, catalog, tracker, jobs, stops);
         shutdown = new HostShutdown(catalog, tracker, jobs, cellShutdown);
         mover = new VmMover(catalog, tracker, jobs, checks, shutdown);
         guests = new Guests(self, catalog, tracker, jobs);
+    }
+
+    public StopCalls.Boot boot() {
+        return boot;
+    }
+
+    public List<HostId> peers() {
+        return peers;
+    }
+
+    public String nameOf(VmId vm) {
+        return catalog.entries().vm(vm).map(entry -> entry.profile().name()).orElse(vm.toString());
     }
 
     public HostCatalog catalog() {
@@ -173,14 +189,17 @@ public final class RecoveryCore {
 
     /** The same, or another host's if the VM now writes one of their backing files: it has left the overlays. */
     public List<Part> publishedParts(VmId vm, List<Part> now) {
+        return publishedParts(catalog.entries().vm(vm), self, now);
+    }
+
+    /** The same, from the VM's entry. */
+    public static List<Part> publishedParts(Optional<VmEntry> entry, HostId self, List<Part> now) {
         List<String> disks = now.stream()
                 .filter(part -> part.use().writesDisk())
                 .map(Part::need)
                 .toList();
         Predicate<Part> isWrittenAgain = part -> part.use() == Part.Use.BACKING && disks.contains(part.need());
-        return catalog.entries()
-                .vm(vm)
-                .map(VmEntry::machine)
+        return entry.map(VmEntry::machine)
                 .filter(machine ->
                         machine.home().equals(self) || machine.parts().stream().anyMatch(isWrittenAgain))
                 .map(Machine::parts)
@@ -198,7 +217,12 @@ public final class RecoveryCore {
 
     /** The files that the catalog still attributes to a backup job of the VM, on whichever host that ran. */
     public List<String> publishedBackupFiles(VmId vm) {
-        return catalog.entries().vm(vm).map(VmEntry::machine).stream()
+        return backupFiles(catalog.entries().vm(vm));
+    }
+
+    /** The same, from the VM's entry. */
+    public static List<String> backupFiles(Optional<VmEntry> entry) {
+        return entry.map(VmEntry::machine).stream()
                 .flatMap(machine -> machine.leftovers().stream())
                 .filter(image -> image.is(Machine.Leftover.Kind.IN_BACKUP))
                 .map(Machine.Leftover::path)
@@ -296,6 +320,7 @@ public final class RecoveryCore {
         return catalog.entries().wanted().stream()
                 .filter(entry -> tracker.runsHere(entry) && !present.contains(entry.vm()))
                 .filter(entry -> !jobs.starting.contains(entry.vm()) && !jobs.isMigrating(entry.vm()))
+                .filter(entry -> disks.admittedImages(entry.vm()).isEmpty())
                 .toList();
     }
 

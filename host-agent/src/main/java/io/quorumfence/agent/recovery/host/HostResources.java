@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,6 +39,8 @@ public final class HostResources {
 
     private final Executor threads;
     private final Runnable changed;
+    private final AtomicLong version = new AtomicLong();
+    private final AtomicLong looking = new AtomicLong();
     private final Checksums checksums;
     private final Disks disks;
     private final Map<Path, MountProbe> probes = new ConcurrentHashMap<>();
@@ -63,9 +66,24 @@ public final class HostResources {
 
     public HostResources(Executor threads, Runnable changed, Disks disks) {
         this.disks = disks;
-        this.threads = threads;
+        this.threads = work -> {
+            looking.incrementAndGet();
+            threads.execute(() -> {
+                try {
+                    work.run();
+                } finally {
+                    version.incrementAndGet();
+                    looking.decrementAndGet();
+                }
+            });
+        };
         this.changed = changed;
-        checksums = new Checksums(threads, changed);
+        checksums = new Checksums(this.threads, changed);
+    }
+
+    /** Differs whenever a sight may. While a look is under way, the time for which it has waited counts too. */
+    public long version() {
+        return looking.get() > 0 ? version.incrementAndGet() : version.get();
     }
 
     Executor threads() {
@@ -183,6 +201,7 @@ public final class HostResources {
                 needs.stream().collect(Collectors.toMap(need -> need, need -> Optional.ofNullable(found.get(need))));
         if (!now.equals(places)) {
             places = now;
+            version.incrementAndGet();
             changed.run();
         }
     }
@@ -254,6 +273,7 @@ public final class HostResources {
             paths.forEach(path -> index.put(path, probe));
         });
         probeOfPath = index;
+        version.incrementAndGet();
         byMount.forEach((mount, paths) ->
                 probes.computeIfAbsent(mount, MountProbe::new).begin(paths, allFiles, threads, changed));
     }

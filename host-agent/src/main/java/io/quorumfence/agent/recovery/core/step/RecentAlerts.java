@@ -1,4 +1,4 @@
-package io.quorumfence.agent.recovery;
+package io.quorumfence.agent.recovery.core.step;
 
 import io.quorumfence.model.message.ActiveAlert;
 import io.quorumfence.wire.api.StatusMessage;
@@ -6,17 +6,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The alerts that were reported in the last few seconds, so that two coordinators that briefly disagree do not make one
- * flap. A report replaces the earlier ones of the same code and subject. Thread-safe.
+ * flap. A report replaces the earlier ones of the same code and subject.
  */
 final class RecentAlerts {
     static final long KEPT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Map<ActiveAlert, Long> reportedNs = new LinkedHashMap<>();
 
-    synchronized void reported(List<ActiveAlert> alerts, long nowNs) {
+    void reported(List<ActiveAlert> alerts, long nowNs) {
         reportedNs
                 .keySet()
                 .removeIf(old -> alerts.stream()
@@ -25,10 +26,9 @@ final class RecentAlerts {
         alerts.forEach(alert -> reportedNs.put(alert, nowNs));
     }
 
-    synchronized List<StatusMessage.Alert> standing(long nowNs) {
+    Stream<StatusMessage.Alert> standing(long nowNs) {
         reportedNs.values().removeIf(lastNs -> nowNs - lastNs > KEPT_NS);
         return reportedNs.keySet().stream()
-                .map(alert -> StatusMessage.Alert.of(alert.code(), alert.text(), alert.subject()))
-                .toList();
+                .map(alert -> StatusMessage.Alert.of(alert.code(), alert.text(), alert.subject()));
     }
 }

@@ -1,0 +1,52 @@
+package io.quorumfence.agent.recovery.core.step;
+
+import java.util.function.Consumer;
+
+/** One command that recovery has issued. The adapter gives one of its two ends to the next step. Immutable. */
+public final class Call<R> {
+
+    /** Why a command has failed. */
+    public record Failure(Kind kind, String why) {
+        public enum Kind {
+            ERROR,
+            /** The host was not ready for a start, which says nothing about the VM. */
+            NOT_READY,
+            /** Somebody has aborted a migration, which says nothing about its destination. */
+            ABORTED
+        }
+
+        public static Failure of(String why) {
+            return new Failure(Kind.ERROR, why);
+        }
+    }
+
+    private final HostCommand<R> command;
+    private final Consumer<R> done;
+    private final Consumer<Failure> failed;
+
+    Call(HostCommand<R> command, Consumer<R> done, Consumer<Failure> failed) {
+        this.command = command;
+        this.done = done;
+        this.failed = failed;
+    }
+
+    public HostCommand<R> command() {
+        return command;
+    }
+
+    /** Work that cannot use the result goes on as after a failure, so that no loop ends with a bug. */
+    public HostInput succeeded(R result) {
+        return new HostInput.Ended(() -> {
+            try {
+                done.accept(result);
+            } catch (RuntimeException bug) {
+                failed.accept(Failure.of(String.valueOf(bug.getMessage())));
+                throw bug;
+            }
+        });
+    }
+
+    public HostInput failed(Failure failure) {
+        return new HostInput.Ended(() -> failed.accept(failure));
+    }
+}

@@ -1,0 +1,200 @@
+package io.quorumfence.agent.recovery.core.step;
+
+import io.quorumfence.agent.recovery.core.Bundle;
+import io.quorumfence.agent.recovery.core.CellShutdown;
+import io.quorumfence.agent.recovery.core.DiskGuard;
+import io.quorumfence.agent.recovery.core.GuestStops;
+import io.quorumfence.agent.recovery.core.Guests;
+import io.quorumfence.agent.recovery.core.HostAction;
+import io.quorumfence.agent.recovery.core.HostChecks;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.StartStep;
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.recovery.ChangedVm;
+import io.quorumfence.model.recovery.GuestStates;
+import io.quorumfence.model.recovery.HostUsage;
+import io.quorumfence.model.recovery.HugePages;
+import io.quorumfence.model.recovery.MigrationReport;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What recovery asks of the host. The adapter ends each command once, with a result of type {@code R} or a failure. No
+ * command has a time limit unless it says so.
+ */
+public sealed interface HostCommand<R> {
+
+    /** The result of a command that has no other. */
+    enum Done {
+        DONE
+    }
+
+    record Log(boolean isWarning, String text) implements HostCommand<Done> {}
+
+    /** A step has thrown this. Recovery goes on. */
+    record ReportBug(RuntimeException bug) implements HostCommand<Done> {}
+
+    /** Hands an answer to a {@link HostInput.Caller}. */
+    record Reply(Runnable delivery) implements HostCommand<Done> {}
+
+    /** These entries are new or have changed. */
+    record LearnNames(List<VmEntry> entries) implements HostCommand<Done> {}
+
+    /** Whether the disk has a catalog, or else whether an earlier process of this boot had one. */
+    record FindCatalog(boolean ofThisBoot) implements HostCommand<Boolean> {}
+
+    /** Reads what an earlier process of this boot had under way, and begins to answer {@code qf-drain}. */
+    record Inherit() implements HostCommand<Inherited> {}
+
+    record Inherited(Stops stops, List<MigrationNote> migrations) {}
+
+    /** @param supervisedNs on the kernel's monotonic clock, which all processes of one boot share */
+    record MigrationNote(Migrate order, long supervisedNs) {}
+
+    /** Keeps the orders for the next process, which would otherwise take a guest's end for its owner's wish. */
+    record Stops(List<GuestStops.Pending> guests, CellShutdown.@Nullable Taken cell) implements HostCommand<Done> {
+        public static final Stops NONE = new Stops(List.of(), null);
+    }
+
+    /** Reads the catalog's files, by name. A damaged one is empty. */
+    record LoadCatalog() implements HostCommand<Map<String, Optional<Record>>> {}
+
+    /** Writes these files durably, in the map's order. */
+    record SaveCatalog(Map<String, Record> files) implements HostCommand<Done> {}
+
+    /** A long poll of a peer's catalog. It fails after some seconds without an answer. */
+    record FetchChanges(HostId peer, RecoveryCalls.Cursor cursor) implements HostCommand<RecoveryCalls.Feed> {}
+
+    record FetchDefinitions(HostId peer, List<VmId> vms) implements HostCommand<Bundle> {}
+
+    /** Lists the VMs as they are after this command. What is known of the changed ones is read again. */
+    record ListVms(Set<VmId> changed) implements HostCommand<Listing> {}
+
+    record Listing(Map<VmId, Hypervisor.Active> active, Map<VmId, Hypervisor.Stored> stored) {}
+
+    /**
+     * Completes a scan that has listed the VMs.
+     *
+     * @param published the catalog's entries of the active VMs
+     * @param inactive the other VMs to describe
+     * @param ended the VMs that should be active and are not
+     */
+    record Describe(
+            long begunNs,
+            Scan.Cell cell,
+            Listing listing,
+            Map<VmId, VmEntry> published,
+            Set<VmId> inactive,
+            List<LastRun> ended)
+            implements HostCommand<Scan> {}
+
+    /** @param firmware its UEFI variables and TPM state, as they were published */
+    record LastRun(VmId vm, String name, List<Definition.SealedFile> firmware) {}
+
+    /** Begins the probes that are due for these VMs' parts. */
+    record Probe(Scan scan, List<VmEntry> vms) implements HostCommand<Done> {}
+
+    /** What the probes have found so far. Does not block. */
+    record Assess(List<VmEntry> vms) implements HostCommand<Assessment> {}
+
+    /** @param missing the needs that this host lacks, for older coordinators */
+    record Assessment(
+            List<RecoveryCalls.Finding> findings,
+            List<String> missing,
+            List<RecoveryCalls.Obstacle> obstacles,
+            long totalMiB,
+            long availableMiB,
+            HugePages hugePages,
+            Optional<HostUsage> usage,
+            MigrationReport estimates,
+            boolean isShuttingDown) {}
+
+    /** The firmware state that a VM has left, if its process has crashed. It does not call the hypervisor. */
+    record FindCrash(LastRun run) implements HostCommand<Optional<List<Definition.SealedFile>>> {}
+
+    /** Carries out an action that changes something in the hypervisor. */
+    record Apply(HostAction action) implements HostCommand<Done> {}
+
+    /** Deletes the checkpoints whose bitmaps are broken, and returns their names. */
+    record DropCheckpoints(VmId vm) implements HostCommand<List<String>> {}
+
+    /** Opens a connection to the hypervisor, and returns its number. */
+    record Connect() implements HostCommand<Long> {}
+
+    record Disconnect(long connection) implements HostCommand<Done> {}
+
+    record CheckStart(StartStep.Check check) implements HostCommand<Checked> {}
+
+    /** @param overlay an image that lies on one of the VM's disks and may be newer */
+    record Checked(Map<String, Part.Sight> sights, Optional<String> overlay) {}
+
+    /** Asks the fencing core. Empty if the VM may start now. */
+    record Redeem(long permit, VmId vm) implements HostCommand<Optional<ReplyCommand.ReplyRefused>> {}
+
+    /** @param isIdle nobody is starting its VM, so it may end although it was redeemed */
+    record EndPermit(long permit, boolean isIdle) implements HostCommand<Done> {}
+
+    /** Returns the id of the new run. */
+    record Launch(long connection, Hypervisor.Launch launch) implements HostCommand<Long> {}
+
+    record StopGuest(long connection, GuestStops.Step step) implements HostCommand<Done> {}
+
+    record PowerOff() implements HostCommand<Done> {}
+
+    /** Notes the migration for the next process, and ends when the VM has left. */
+    record MigrateVm(Migrate order) implements HostCommand<Done> {}
+
+    /** Renews the note, and reads the statistics within two seconds. */
+    record ReadMigration(Migrate order) implements HostCommand<Hypervisor.MigrationJob> {}
+
+    /** Changes a migration that is under way. */
+    record Steer(VmId vm, Means means, long pauseMs) implements HostCommand<Done> {
+        public enum Means {
+            ALLOW_PAUSE,
+            ABORT,
+            DISCONNECT
+        }
+    }
+
+    record IsActive(VmId vm) implements HostCommand<Boolean> {}
+
+    /** Removes the note. True if the migration was aborted while no agent supervised it. */
+    record EndMigration(VmId vm) implements HostCommand<Boolean> {}
+
+    record ReadImages(HostInput.Images images) implements HostCommand<DiskGuard.Request> {}
+
+    /** Asks this host and the peers, for two seconds at most, which VMs have just got one of the images. */
+    record FindChangedVms(DiskGuard.Request start, List<HostId> peers) implements HostCommand<List<ChangedVm>> {}
+
+    /** The images that these VMs of this host have now, where that is known without the hypervisor. */
+    record ReadRivals(List<VmEntry> rivals) implements HostCommand<Map<VmId, List<Part>>> {}
+
+    record RunHealthCommand() implements HostCommand<Health> {}
+
+    /** @param detail the reason that the command gave, or how it failed */
+    record Health(HostChecks.Verdict verdict, String detail) {}
+
+    /** For each network that has an uplink here, the devices without carrier. */
+    record ReadLinks(List<VmEntry> vms) implements HostCommand<Map<String, String>> {}
+
+    record ReadGuests() implements HostCommand<GuestsSeen> {}
+
+    /** @param anyDiskTrouble the disk of some VM on this host fails or stands still */
+    record GuestsSeen(GuestStates.Panics panics, Predicate<VmId> hasDiskTrouble, boolean anyDiskTrouble) {}
+
+    record AskGuest(Guests.Ask ask) implements HostCommand<GuestStates.Answer> {}
+
+    record ResetGuest(Guests.Ask ask, boolean hasPanicked) implements HostCommand<Done> {}
+}

@@ -1,0 +1,363 @@
+package io.quorumfence.agent.recovery.core.step;
+
+import io.quorumfence.agent.recovery.core.Bundle;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.VmLookup;
+import io.quorumfence.agent.recovery.core.step.HostInput.Caller;
+import io.quorumfence.model.Capability;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ActiveAlert;
+import io.quorumfence.model.message.AlertSubject;
+import io.quorumfence.model.recovery.BeatMarks;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.InventoryCalls;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
+import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
+import io.quorumfence.model.recovery.StopCalls;
+import io.quorumfence.wire.api.StatusMessage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Recovery in one agent process, with one {@link #step}. Until a coordinator has polled it, it only raises alerts about
+ * the host's health. From then on the disk has a catalog, which it keeps current with or without a coordinator. One
+ * thread uses it.
+ */
+public final class HostRecovery {
+
+    public static final String CHANGES = "/v1/recovery/changes";
+    public static final String DEFINITIONS = "/v1/recovery/definitions";
+    /** For how long a peer's poll waits for news. */
+    public static final long FEED_WAIT_NS = 4 * Agenda.SECOND;
+
+    private static final long LOAD_WAIT_NS = 3 * Agenda.SECOND;
+    private static final long NEWS_WAIT_NS = 10 * Agenda.SECOND;
+
+    /** A call of the agent's API. Only members get definitions, and no call accepts one. */
+    public record Route(String path, boolean membersOnly, Class<? extends Record> type) {}
+
+    /**
+     * What other threads may know of recovery.
+     *
+     * @param marks what this host's beats shall say about its catalog
+     * @param alerts those that this agent relays for coordinators, and its own
+     */
+    public record Published(BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB) {}
+
+    private final HostId self;
+    private final UUID bootId;
+    private final RecoveryCore core;
+    private final Catalog catalog;
+    private final Agenda agenda = new Agenda();
+    private final Scans scans;
+    private final Starts starts;
+    private final Stopping stopping;
+    private final Feeds feeds;
+    private final HealthLooks health;
+    private final List<Route> routes = new ArrayList<>();
+    private final Map<String, Consumer<HostInput.Called>> handlers = new HashMap<>();
+    private final RecentAlerts polledAlerts = new RecentAlerts();
+    /** Kept apart from the polled ones, which may have the same code. */
+    private final RecentAlerts ownAlerts = new RecentAlerts();
+
+    private BeatMarks marks = BeatMarks.NONE;
+    private long commitLimitMiB = Long.MAX_VALUE;
+    private boolean isEnabled;
+    private boolean hasHeardMarks;
+    private boolean isLoaded;
+    /** The catalog has been read, or there is none, or the disk takes too long to tell. */
+    private boolean isKnown;
+
+    private long namedUpTo;
+
+    /** @param process differs for each agent process */
+    public HostRecovery(RecoveryCore core, String process) {
+        this.core = core;
+        self = core.boot().host();
+        bootId = core.boot().bootId();
+        catalog = core.catalog().entries();
+        scans = new Scans(agenda, core);
+        starts = new Starts(self, agenda, core, scans);
+        stopping = new Stopping(agenda, core);
+        feeds = new Feeds(process, agenda, core, core.peers());
+        health = new HealthLooks(agenda, core);
+        serveCoordinators();
+        serveMembers();
+    }
+
+    /**
+     * Decides, and returns the commands in the order in which they shall begin.
+     *
+     * @param fencing what the agent's fencing core knows now; read at most once
+     */
+    public List<Call<?>> step(HostInput input, Supplier<Scan.Cell> fencing, long nowNs) {
+        return agenda.step(() -> take(input), fencing, nowNs);
+    }
+
+    /** For how long after the latest step no {@link HostInput.Tick} is needed. */
+    public long idleNs() {
+        return agenda.idleNs();
+    }
+
+    public Published published() {
+        long nowNs = agenda.nowNs;
+        return new Published(
+                marks,
+                Stream.concat(polledAlerts.standing(nowNs), ownAlerts.standing(nowNs))
+                        .toList(),
+                commitLimitMiB);
+    }
+
+    public List<Route> routes() {
+        return List.copyOf(routes);
+    }
+
+    /** Whether it has begun to scan the hypervisor. */
+    public boolean isWatching() {
+        return scans.isWatching();
+    }
+
+    /** Whether a reader's poll would be answered at once. */
+    public boolean hasNews(Cursor cursor) {
+        return feeds.hasNews(cursor);
+    }
+
+    private void take(HostInput input) {
+        if (input instanceof HostInput.Ended ended) {
+            ended.continuation().run();
+        } else if (input instanceof HostInput.Heard heard) {
+            heard(heard);
+        } else if (input instanceof HostInput.VmsChanged) {
+            scans.soon();
+        } else if (input instanceof HostInput.Called call) {
+            agenda.serve(call.caller(), () -> true, 0, () -> Objects.requireNonNull(handlers.get(call.path())).accept(call));
+        } else if (input instanceof HostInput.Lookup lookup) {
+            agenda.serve(lookup.caller(), () -> true, 0, () -> agenda.reply(lookup.caller(), lookup.question().test(catalog)));
+        } else if (input instanceof HostInput.PermitAsked permit) {
+            starts.permitAsked(permit.asked());
+        } else if (input instanceof HostInput.DisksAsked asked) {
+            agenda.serve(asked.caller(), () -> isKnown, Agenda.YEARS, () -> checkDisks(asked));
+        } else if (input instanceof HostInput.DisksReleased released && isEnabled) {
+            core.disks().released(released.vm(), agenda.nowNs);
+        } else if (input instanceof HostInput.StartAsked asked) {
+            agenda.await(() -> isKnown, Agenda.YEARS, () -> checkDefinition(asked));
+        } else if (input instanceof HostInput.ShutdownAsked asked) {
+            agenda.info("this host is shutting down, and waits for recovery to migrate its VMs");
+            core.shutdown().begin(asked.powersOff(), agenda.nowNs);
+            agenda.await(() -> !core.shutdown().waits(agenda.nowNs), Agenda.YEARS, () -> {
+                core.shutdown().proceed();
+                agenda.reply(asked.caller(), HostCommand.Done.DONE);
+            });
+        } else if (input instanceof HostInput.PublicationAsked asked) {
+            awaitPublication(asked);
+        } else if (input instanceof HostInput.HealthWanted wanted) {
+            health.begin(wanted.hasGuests());
+            agenda.every(Agenda.SECOND, () -> ownAlerts.reported(core.alerts(agenda.nowNs), agenda.nowNs));
+        } else if (input instanceof HostInput.Started) {
+            agenda.await(() -> isKnown, LOAD_WAIT_NS, () -> isKnown = true);
+            agenda.issue(new HostCommand.FindCatalog(false), exists -> isKnown |= !enableIf(exists), failure -> {});
+        }
+    }
+
+
+    private void heard(HostInput.Heard heard) {
+        core.catalog().heard(heard.host(), heard.marks());
+        if (!isEnabled && !hasHeardMarks) {
+            hasHeardMarks = true;
+            // The cell keeps a catalog, and libvirt's autostart will not wait for a coordinator to say so. But if this
+            // boot has had one, an operator has deleted it.
+            agenda.issue(new HostCommand.FindCatalog(true), had -> enableIf(!had), failure -> {});
+        }
+    }
+
+    /** Returns whether this agent keeps the catalog. */
+    private boolean enableIf(boolean isWanted) {
+        if (isWanted && !isEnabled) {
+            isEnabled = true;
+            agenda.issue(
+                    new HostCommand.Inherit(),
+                    this::load,
+                    failure -> load(new HostCommand.Inherited(HostCommand.Stops.NONE, List.of())));
+        }
+        return isEnabled;
+    }
+
+    private void load(HostCommand.Inherited inherited) {
+        Runnable mark = () -> marks = core.catalog().marks();
+        stopping.adopt(inherited.stops());
+        // The beats of this process replace those that had the marks.
+        new CatalogFiles(agenda, core).keep(() -> {
+            mark.run();
+            isLoaded = true;
+        });
+        agenda.await(() -> isLoaded, LOAD_WAIT_NS, () -> {
+            isLoaded = true;
+            isKnown = true;
+            inherited.migrations().forEach(note -> migration(note.order()).adopt(note.supervisedNs()));
+            learnNames();
+            feeds.follow(mark);
+            // An old catalog would make an old definition look like its owner's edit.
+            agenda.await(this::hasPeersNews, NEWS_WAIT_NS, () -> {
+                scans.begin(mark);
+                stopping.look();
+            });
+        });
+    }
+
+    private void learnNames() {
+        agenda.await(() -> catalog.sequence() != namedUpTo, Agenda.YEARS, () -> {
+            agenda.issue(new HostCommand.LearnNames(catalog.since(namedUpTo).vms()));
+            namedUpTo = catalog.sequence();
+            learnNames();
+        });
+    }
+
+    /** Whether this host has the peers' catalogs and, by joining, has read their beats. */
+    private boolean hasPeersNews() {
+        return feeds.hasTriedAll() && agenda.cell().hasJoined(self, bootId);
+    }
+
+    private void awaitPublication(HostInput.PublicationAsked asked) {
+        long askedNs = agenda.nowNs;
+        BooleanSupplier isPublished =
+                () -> !isEnabled || (scans.hasScannedSince(askedNs) && core.catalog().isPublished());
+        scans.soon();
+        agenda.await(isPublished, asked.limitNs(), () -> agenda.reply(asked.caller(), isPublished.getAsBoolean()));
+    }
+
+    private void checkDisks(HostInput.DisksAsked asked) {
+        if (isEnabled) {
+            new DiskQuestion(agenda, core.disks(), feeds, asked).begin();
+        } else {
+            agenda.reply(asked.caller(), Optional.empty());
+        }
+    }
+
+    private void checkDefinition(HostInput.StartAsked asked) {
+        VmId vm = asked.vm();
+        long limitNs = core.dependsOnPeers(vm) ? NEWS_WAIT_NS : 0;
+        agenda.serve(asked.caller(), this::hasPeersNews, limitNs, () -> agenda.reply(
+                asked.caller(),
+                new HostInput.Admission(
+                        core.startRefusal(vm, asked.incoming(), agenda.cell()), core.firmwareFor(vm, agenda.cell()))));
+    }
+
+    private Migration migration(RecoveryCalls.Migrate order) {
+        return new Migration(self, agenda, core, scans, order);
+    }
+
+    private void serveCoordinators() {
+        serve(RecoveryCalls.POLL, false, RecoveryCalls.Poll.class, this::poll);
+        order(RecoveryCalls.START, RecoveryCalls.Start.class, starts::order);
+        order(RecoveryCalls.MIGRATE, RecoveryCalls.Migrate.class, order -> {
+            Receipt receipt = core.mover().order(order);
+            if (receipt.accepted()) {
+                migration(order).begin();
+            }
+            return receipt;
+        });
+        order(RecoveryCalls.RESET, RecoveryCalls.Run.class, health::reset);
+        order(StopCalls.STOP, StopCalls.Stop.class, stop -> core.stops().order(stop, agenda.nowNs));
+        order(StopCalls.CELL, StopCalls.CellOrder.class, all -> core.cellShutdown().order(all, agenda.nowNs));
+        order(InventoryCalls.DISCARD, RecoveryCalls.Run.class, core.inquiries()::discard);
+        order(InventoryCalls.INQUIRE, InventoryCalls.Inquiry.class, inquiry -> {
+            scans.soon();
+            return core.inquiries().ask(inquiry, agenda.nowNs);
+        });
+        accept(RecoveryCalls.EDIT, RecoveryCalls.Edit.class, edit -> core.edit(edit, agenda.cell()));
+        accept(RecoveryCalls.PROCEED, RecoveryCalls.Shutdown.class, any -> core.shutdown().proceed());
+        accept(RecoveryCalls.RAISE, RecoveryCalls.Alerts.class, raised -> relay(ownAlerts, raised.alerts()));
+        accept(
+                RecoveryCalls.MEMORY,
+                RecoveryCalls.MemoryLimit.class,
+                limit -> commitLimitMiB = Math.max(0, limit.commitMiB()));
+    }
+
+    private void serveMembers() {
+        serve(CHANGES, true, Cursor.class, (cursor, caller) -> agenda.await(
+                () -> feeds.hasNews(cursor), FEED_WAIT_NS, () -> agenda.reply(caller, feeds.since(cursor))));
+        answer(DEFINITIONS, true, Bundle.Request.class, request -> core.catalog().bundle(request.vms(), null));
+        answer(VmLookup.PATH, true, VmLookup.Request.class, request -> VmLookup.of(request, core, agenda.cell()));
+        answer(VmLookup.DEFINED, true, VmLookup.Defined.class, choice -> {
+            core.defined(choice, agenda.nowNs);
+            scans.soon();
+            return Receipt.ACCEPTED;
+        });
+    }
+
+    private <T extends Record> void serve(
+            String path, boolean membersOnly, Class<T> type, BiConsumer<T, Caller<Record>> handler) {
+        routes.add(new Route(path, membersOnly, type));
+        handlers.put(path, call -> handler.accept(type.cast(call.request()), call.caller()));
+    }
+
+    private <T extends Record> void answer(
+            String path, boolean membersOnly, Class<T> type, Function<T, ? extends Record> answer) {
+        serve(path, membersOnly, type, (request, caller) -> agenda.reply(caller, answer.apply(request)));
+    }
+
+    private <T extends Record> void order(String path, Class<T> type, Function<T, Receipt> receipt) {
+        answer(path, false, type, receipt);
+    }
+
+    private <T extends Record> void accept(String path, Class<T> type, Consumer<T> action) {
+        order(path, type, request -> {
+            action.accept(request);
+            return Receipt.ACCEPTED;
+        });
+    }
+
+    private void relay(RecentAlerts to, List<RecoveryCalls.Notice> notices) {
+        to.reported(
+                notices.stream()
+                        .map(alert -> new ActiveAlert(alert.code(), alert.text(), AlertSubject.CELL))
+                        .toList(),
+                agenda.nowNs);
+    }
+
+    private void poll(RecoveryCalls.Poll poll, Caller<Record> caller) {
+        enableIf(true);
+        relay(polledAlerts, poll.alerts());
+        agenda.await(() -> isLoaded, Agenda.YEARS, () -> agenda.await(
+                () -> feeds.hasNews(poll.cursor()), Agenda.SECOND, () -> {
+                    RecoveryCalls.Feed feed = feeds.since(poll.cursor());
+                    agenda.issue(
+                            new HostCommand.Assess(core.surveyed()),
+                            found -> agenda.reply(caller, report(feed, found)),
+                            agenda.failing(caller));
+                }));
+    }
+
+    private RecoveryCalls.Report report(RecoveryCalls.Feed feed, HostCommand.Assessment found) {
+        core.mover().surveyed(found.estimates().links(), found.estimates().sizes());
+        String trouble = scans.trouble();
+        RecoveryCalls.Survey survey = core.survey(found.findings(), agenda.nowNs)
+                .with(found.obstacles())
+                .with(found.hugePages());
+        return new RecoveryCalls.Report(
+                feed,
+                new RecoveryCalls.Capacity(
+                        found.isShuttingDown() || core.isShuttingDown() ? "is shutting down" : trouble,
+                        found.totalMiB(),
+                        found.availableMiB(),
+                        found.missing(),
+                        core.mover().underWay(),
+                        found.usage().filter(any -> trouble.isEmpty()).map(survey::with).orElse(survey)),
+                Capability.announced(),
+                core.cellShutdown().progress(agenda.nowNs));
+    }
+}

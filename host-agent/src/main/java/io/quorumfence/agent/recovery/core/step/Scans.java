@@ -1,0 +1,223 @@
+package io.quorumfence.agent.recovery.core.step;
+
+import io.quorumfence.agent.recovery.core.HostAction;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.step.HostCommand.LastRun;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Scans the hypervisor each second and after its events, and carries out what each scan calls for. */
+final class Scans {
+
+    private static final long IDLE_NS = 950 * Agenda.MILLI;
+    private static final long REST_NS = 50 * Agenda.MILLI;
+    private static final long CRASHES_NS = 2 * Agenda.SECOND;
+    private static final long RETRY_NS = 10 * Agenda.SECOND;
+
+    private final Agenda agenda;
+    private final RecoveryCore core;
+    private final Set<VmId> changed = new HashSet<>();
+    /** The actions that scans repeat, while they are under way or must not begin again. */
+    private final Set<HostAction> resting = new HashSet<>();
+
+    private boolean isWatching;
+    private boolean isWanted;
+    private String failure = "";
+    private long scannedFromNs = Long.MIN_VALUE;
+    /** When the hypervisor last ended a scan or a start. */
+    private long answeredNs;
+
+    Scans(Agenda agenda, RecoveryCore core) {
+        this.agenda = agenda;
+        this.core = core;
+    }
+
+    /** @param scanned runs after each scan has been written to the catalog */
+    void begin(Runnable scanned) {
+        isWatching = true;
+        answeredNs = agenda.nowNs;
+        scan(scanned);
+        agenda.every(CRASHES_NS, this::findCrashes);
+    }
+
+    boolean isWatching() {
+        return isWatching;
+    }
+
+    void soon() {
+        isWanted = true;
+    }
+
+    /** The next scan takes nothing about this VM from a cache. */
+    void refresh(VmId vm) {
+        changed.add(vm);
+        soon();
+    }
+
+    /** Starts hold up scans. A hypervisor that completes them is busy, and no reason to give this host up. */
+    void started() {
+        answeredNs = agenda.nowNs;
+    }
+
+    /** Whether a scan that began after that time is in the catalog. */
+    boolean hasScannedSince(long sinceNs) {
+        return scannedFromNs > sinceNs;
+    }
+
+    /** Why this host can take no VM; empty if it can. */
+    String trouble() {
+        return failure.isEmpty() && (scannedFromNs == Long.MIN_VALUE || isSilent())
+                ? "gets no answer from libvirt"
+                : failure;
+    }
+
+    private boolean isSilent() {
+        return agenda.nowNs - answeredNs >= RecoveryCore.SILENT_NS;
+    }
+
+    private void scan(Runnable scanned) {
+        long begunNs = agenda.nowNs;
+        Runnable next = () -> {
+            // A burst of events must not keep libvirt busy with listings.
+            long restNs = Math.min(Agenda.SECOND, REST_NS + 4 * (agenda.nowNs - begunNs));
+            agenda.after(restNs, () -> agenda.await(() -> isWanted, IDLE_NS, () -> scan(scanned)));
+        };
+        Consumer<Call.Failure> failed = why -> {
+            next.run();
+            failed("cannot list its VMs: " + why.why());
+        };
+        Scan.Cell cell = agenda.cell();
+        Map<VmId, String> expected = core.expected();
+        changed.addAll(core.inquiries().takeNew());
+        agenda.issue(
+                new HostCommand.ListVms(Set.copyOf(changed)),
+                listing -> agenda.issue(
+                        describe(begunNs, cell, listing, expected),
+                        scan -> {
+                            scanned(scan);
+                            scanned.run();
+                            agenda.issue(new HostCommand.Probe(scan, core.surveyed()), done -> next.run(), failed);
+                        },
+                        failed),
+                failed);
+        changed.clear();
+        isWanted = false;
+    }
+
+    private HostCommand.Describe describe(
+            long begunNs, Scan.Cell cell, HostCommand.Listing listing, Map<VmId, String> expected) {
+        Set<VmId> active = listing.active().keySet();
+        Map<VmId, VmEntry> published = new HashMap<>();
+        active.forEach(vm -> core.catalog().entries().vm(vm).ifPresent(entry -> published.put(vm, entry)));
+        List<LastRun> ended = expected.entrySet().stream()
+                .filter(vm -> !active.contains(vm.getKey()))
+                .map(vm -> new LastRun(vm.getKey(), vm.getValue(), core.publishedFirmware(vm.getKey())))
+                .toList();
+        return new HostCommand.Describe(
+                begunNs, cell, listing, published, core.toDescribe(listing.stored(), active, cell, begunNs), ended);
+    }
+
+    private void scanned(Scan scan) {
+        core.scanned(scan, agenda.nowNs).forEach(this::carryOut);
+        scannedFromNs = scan.begunNs();
+        answeredNs = agenda.nowNs;
+        failure = "";
+    }
+
+    private void failed(String why) {
+        if (!why.equals(failure)) {
+            agenda.warn("recovery: this host " + why);
+        }
+        failure = why;
+        core.scanFailed();
+    }
+
+    /** Reports crashed VMs while the hypervisor answers no scan. */
+    private void findCrashes() {
+        for (VmEntry entry : isSilent() ? core.unattendedEnds(agenda.cell(), agenda.nowNs) : List.<VmEntry>of()) {
+            LastRun run = new LastRun(entry.vm(), entry.profile().name(), core.publishedFirmware(entry.vm()));
+            agenda.issue(
+                    new HostCommand.FindCrash(run),
+                    crash -> crash.filter(any ->
+                                    core.unattendedEnds(agenda.cell(), agenda.nowNs).contains(entry))
+                            .ifPresent(firmware -> {
+                                agenda.warn("recovery: VM " + run.name() + " (" + run.vm()
+                                        + ") has crashed while libvirt does not answer");
+                                core.crashedUnattended(entry, firmware);
+                            }),
+                    why -> {});
+        }
+    }
+
+    private void carryOut(HostAction action) {
+        if (action instanceof HostAction.Note note) {
+            agenda.info(note.text());
+        } else if (action instanceof HostAction.EndPermit end) {
+            agenda.issue(new HostCommand.EndPermit(end.permit(), true));
+        } else if (action instanceof HostAction.Restore restore) {
+            apply(action, restore.vm(), "apply the autostart and snapshots", why -> checkBackups(restore.vm()));
+        } else if (action instanceof HostAction.Receive receive) {
+            VmId vm = receive.launch().vm();
+            apply(action, vm, "define the stopped copy", why -> {
+                if (why.isEmpty()) {
+                    agenda.info("The stopped VM " + vm + " is now defined on this host, as an operator has asked.");
+                }
+                core.inquiries().received(vm, why, agenda.nowNs);
+            });
+        } else if (action instanceof HostAction.RemoveDefinition old) {
+            if (!resting.contains(action)) {
+                agenda.info("removing the definition of VM " + old.name() + " from this host: " + old.why());
+            }
+            once(action, old.vm(), "remove the old definition");
+        } else if (action instanceof HostAction.AdoptDefinition adopt) {
+            once(action, adopt.vm(), "store the definition");
+        } else if (action instanceof HostAction.UpdateDisks update) {
+            once(action, update.vm(), "update the disks in the definition");
+        } else if (action instanceof HostAction.AbortArrival abort) {
+            once(action, abort.vm(), "end the migration");
+        }
+    }
+
+    /** A migration damages no checkpoint. */
+    private void checkBackups(VmId vm) {
+        Consumer<List<String>> checked = dropped -> {
+            if (!dropped.isEmpty()) {
+                agenda.warn("Recovery deleted the checkpoints " + dropped + " of VM " + vm + ", because their bitmaps"
+                        + " did not survive the failure. Its next backup must be a full one.");
+            }
+            core.restored(vm, agenda.nowNs);
+            refresh(vm);
+        };
+        if (core.wasRestarted(vm)) {
+            agenda.issue(new HostCommand.DropCheckpoints(vm), checked, why -> {
+                agenda.warn("recovery cannot check the backup checkpoints of VM " + vm + ": " + why.why());
+                checked.accept(List.of());
+            });
+        } else {
+            checked.accept(List.of());
+        }
+    }
+
+    private void once(HostAction action, VmId vm, String what) {
+        if (resting.add(action)) {
+            apply(action, vm, what, why -> agenda.after(
+                    why.isEmpty() ? Agenda.SECOND : RETRY_NS, () -> resting.remove(action)));
+        }
+    }
+
+    private void apply(HostAction action, VmId vm, String what, Consumer<Optional<String>> ended) {
+        agenda.attempt(new HostCommand.Apply(action), why -> {
+            why.ifPresent(one -> agenda.warn("recovery cannot " + what + " of VM " + vm + ": " + one.why()));
+            refresh(vm);
+            ended.accept(why.map(Call.Failure::why));
+        });
+    }
+}

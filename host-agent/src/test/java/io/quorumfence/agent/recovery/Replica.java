@@ -1,0 +1,88 @@
+package io.quorumfence.agent.recovery;
+
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.step.Call;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.recovery.core.step.HostRecovery;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.BeatMarks;
+import io.quorumfence.model.recovery.Catalog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Steps recovery with real files for its catalog, and without a hypervisor or peers that answer. */
+final class Replica {
+
+    final Map<VmId, String> names = new HashMap<>();
+    private final RecoveryCore core;
+    private final HostRecovery recovery;
+    private final Path directory;
+
+    /** Loads the directory. */
+    Replica(RecoveryCore core, Path directory) {
+        this.core = core;
+        this.directory = directory;
+        recovery = new HostRecovery(core, "process");
+        step(new HostInput.Started());
+    }
+
+    <T> T call(Function<RecoveryCore, T> question) {
+        return question.apply(core);
+    }
+
+    /** Changes the core, and saves it. */
+    void run(Consumer<RecoveryCore> change) {
+        change.accept(core);
+        step(new HostInput.Tick());
+    }
+
+    BeatMarks marks() {
+        return recovery.published().marks();
+    }
+
+    Catalog.Changes all() {
+        return core.catalog().entries().since(0);
+    }
+
+    void step(HostInput input) {
+        recovery.step(input, () -> new Scan.Cell(Optional.empty(), Set.of(), true), 0)
+                .forEach(this::carryOut);
+    }
+
+    @SuppressWarnings("unchecked")
+    private <R> void carryOut(Call<R> call) {
+        try {
+            result(call.command()).ifPresent(result -> step(call.succeeded((R) result)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Optional<Object> result(HostCommand<?> command) throws IOException {
+        if (command instanceof HostCommand.FindCatalog) {
+            return Optional.of(true);
+        } else if (command instanceof HostCommand.Inherit) {
+            return Optional.of(new HostCommand.Inherited(HostCommand.Stops.NONE, List.of()));
+        } else if (command instanceof HostCommand.LoadCatalog) {
+            return Optional.of(ReplicaFiles.loadCatalog(directory));
+        } else if (command instanceof HostCommand.SaveCatalog save) {
+            ReplicaFiles.saveCatalog(directory, save);
+            return Optional.of(HostCommand.Done.DONE);
+        } else if (command instanceof HostCommand.LearnNames learn) {
+            learn.entries().forEach(entry -> names.put(entry.vm(), entry.profile().name()));
+        } else if (command instanceof HostCommand.ReportBug report) {
+            throw report.bug();
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.agent.recovery.core.Bundle;
+import io.quorumfence.agent.recovery.core.step.Call;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.core.step.HostRecovery;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.sim.world.SimRecoveryProcess.End;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Carries one agent process's calls to its peers' catalogs over the simulated network. */
+final class SimFeeds {
+
+    private static final long LIMIT_NS = 100 * SimCell.MILLI;
+    private static final Call.Failure NO_ANSWER = Call.Failure.of("the peer does not answer");
+
+    private record Poll(HostCommand.FetchChanges command, End<RecoveryCalls.Feed> end) {}
+
+    private final SimRecoveryProcess reader;
+    private final SimRecovery recovery;
+    private final List<Poll> polls = new ArrayList<>();
+
+    SimFeeds(SimRecoveryProcess reader, SimRecovery recovery) {
+        this.reader = reader;
+        this.recovery = recovery;
+        reader.serve(HostCommand.FetchChanges.class, (command, end) -> {
+            polls.add(new Poll(command, end));
+            reader.after(0, this::follow);
+        });
+        reader.serve(HostCommand.FetchDefinitions.class, (command, end) -> call(
+                command.peer(), HostRecovery.DEFINITIONS, new Bundle.Request(command.vms()), Bundle.class, end));
+    }
+
+    /** A long poll returns only with news, so nothing is sent while there is none. */
+    void follow() {
+        for (Poll poll : recovery.agent(reader.host).areFeedsStalled ? List.<Poll>of() : List.copyOf(polls)) {
+            SimRecoveryProcess source = agent(poll.command.peer()).awake().orElse(null);
+            if ((source == null || source.steps.hasNews(poll.command.cursor())) && polls.remove(poll)) {
+                if (source == null) {
+                    poll.end.fails(NO_ANSWER);
+                } else {
+                    HostCommand.FetchChanges it = poll.command;
+                    call(it.peer(), HostRecovery.CHANGES, it.cursor(), RecoveryCalls.Feed.class, poll.end);
+                }
+            }
+        }
+    }
+
+    private <T extends Record> void call(HostId peer, String path, Record request, Class<T> type, End<T> end) {
+        boolean[] hasEnded = {false};
+        Consumer<Runnable> first = ending -> {
+            if (!hasEnded[0]) {
+                hasEnded[0] = true;
+                ending.run();
+            }
+        };
+        agent(peer).call(reader.host.index, path, request, type, answer -> reader.after(
+                0, () -> first.accept(() -> end.with(answer))));
+        reader.after(LIMIT_NS + 4 * reader.host.cell.faults.delayNs, () -> first.accept(() -> end.fails(NO_ANSWER)));
+    }
+
+    private SimRecoveryAgent agent(HostId peer) {
+        return recovery.agent(reader.host.cell.host(peer));
+    }
+}
