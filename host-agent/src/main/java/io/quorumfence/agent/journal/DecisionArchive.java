@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a journal within its budget. Before a file is deleted, its decisions go to a second journal, with a chain of its
- * own. Decisions that are not old yet displace inputs, down to a quarter of the budget; old ones may fill an eighth. It
- * has its own thread, because no decision may wait while a file is read.
+ * Keeps a journal within its budget. Before a file is deleted, its decisions go to a second journal, with its own
+ * chain. Decisions that are not old yet displace inputs, down to a quarter of the budget; old ones may fill an eighth.
+ * It has its own thread, because no decision may wait while a file is read.
  */
 final class DecisionArchive {
     static final String DIRECTORY = "decisions";
