@@ -10,6 +10,7 @@ import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.DiskSettings;
 import io.quorumfence.agent.vmdisk.core.DiskSight;
 import io.quorumfence.agent.vmdisk.core.DiskSource;
+import io.quorumfence.agent.vmdisk.core.MemorySight;
 import io.quorumfence.agent.vmdisk.core.ReadResult;
 import io.quorumfence.agent.vmdisk.core.Replicas;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
@@ -20,6 +21,7 @@ import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.PeerObservation;
+import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.sim.schedule.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +53,7 @@ class DiskWatchesTest {
     private final Node second = hosts.get(1);
     private final Node third = hosts.get(2);
     private final Map<Long, List<Runnable>> due = new HashMap<>();
+    private final Map<VmId, Map<Long, Long>> hugeMiB = new HashMap<>();
     private long seconds;
     private long lastVm;
 
@@ -78,6 +81,17 @@ class DiskWatchesTest {
         third.availableMiB = 5 * VM_MIB;
         run(100);
         assertThat(first.stopped.size() + second.stopped.size()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 3"})
+    void freeHugePagesServeOnlyTheVmsThatUseThem(boolean useThem, int stops) {
+        first.loses(5, 1);
+        first.vms.forEach(vm -> hugeMiB.put(vm.vm(), useThem ? Map.of(2_048L, VM_MIB) : Map.of()));
+        second.pools = new HugePages(2_048, List.of(new HugePages.Pool(2_048, 3 * VM_MIB, 3 * VM_MIB, 0)));
+        second.availableMiB = 4 * VM_MIB;
+        run(100);
+        assertThat(first.stopped).hasSize(stops);
     }
 
     @Test
@@ -185,6 +199,7 @@ class DiskWatchesTest {
         String replicas = "";
         boolean failsWrites;
         long availableMiB;
+        HugePages pools = new HugePages(2_048, List.of());
         long limitMiB = Long.MAX_VALUE;
 
         Node(CellConfig config) {
@@ -239,7 +254,7 @@ class DiskWatchesTest {
                 take(new DiskInput.PeerAnswered(
                         peer.id,
                         ask.question(),
-                        peer.core.answer(ask.question(), peer, peer.availableMiB, seconds * SECOND)));
+                        peer.core.answer(ask.question(), peer, new MemorySight(peer.availableMiB, peer.pools, hugeMiB, name -> 0), seconds * SECOND)));
             } else if (command instanceof DiskCommand.TellAgent tell
                     && tell.observation() instanceof LocalObservation.DiskLost lost) {
                 vms.stream().filter(vm -> vm.vm().equals(lost.vm())).forEach(stopped::add);

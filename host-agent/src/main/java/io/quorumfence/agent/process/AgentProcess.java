@@ -31,6 +31,7 @@ import io.quorumfence.agent.effect.local.WatchdogMeasurement;
 import io.quorumfence.agent.effect.peer.PeerCalls;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.effect.storage.StorageLanes;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.disk.ImageLocks;
 import io.quorumfence.agent.journal.JournalStart;
 import io.quorumfence.agent.probe.clock.KernelBoot;
@@ -260,7 +261,8 @@ public final class AgentProcess {
         BlocklistGuard guard =
                 new BlocklistGuard(config, () -> requireLoop().state(), core, clock::nowNs, changed -> ledger.wake());
         Consumer<Observation> inbox = guard::request;
-        RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, keys, inbox, replies, this::requireLoop);
+        HostVms vms = new HostVms(config.vms().uri());
+        RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, keys, vms, inbox, replies, this::requireLoop);
         HookServer hook = new HookServer(
                 config.run(),
                 config.hookFile(),
@@ -271,7 +273,7 @@ public final class AgentProcess {
                 () -> AgentFacts.hookExtraNs(requireLoop().state()),
                 replies,
                 clock::nowNs);
-        DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery);
+        DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery, vms);
         alerts.registerRaised(() -> configAlert);
         alerts.registerRaised(guard::alert);
         alerts.register(recovery::alerts);

@@ -5,6 +5,7 @@ import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.core.DiskFacts;
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.probe.clock.RawClock;
 import io.quorumfence.agent.recovery.RecoveryAgent;
 import io.quorumfence.agent.shell.AgentLoop;
@@ -26,7 +27,8 @@ final class DiskWiring {
             TlsFiles tls,
             Consumer<Observation> inbox,
             Supplier<AgentLoop> loop,
-            RecoveryAgent recovery) {
+            RecoveryAgent recovery,
+            HostVms vms) {
         RawClock clock = new RawClock();
         hasLibvirt = config.vms().driver() == AgentConfig.Driver.LIBVIRT;
         agent = new DiskAgent(
@@ -43,7 +45,9 @@ final class DiskWiring {
                                 recovery::mayRestartOn,
                                 vm -> recovery.hasLeft(vm, config.cell().host()),
                                 recovery.commitLimitMiB()),
-                        recovery.hostDisks()),
+                        recovery.hostDisks(),
+ vms,
+ recovery::hugeMiB),
                 PeerSettings.of(config.cell(), config.ports().http(), tls),
                 inbox);
     }

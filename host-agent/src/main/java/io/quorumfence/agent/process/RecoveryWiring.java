@@ -5,6 +5,7 @@ import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.recovery.CorePermits;
 import io.quorumfence.agent.recovery.HealthSpec;
 import io.quorumfence.agent.recovery.RecoveryAgent;
@@ -33,6 +34,7 @@ final class RecoveryWiring {
             UUID bootId,
             TlsFiles tls,
             MacKeys keys,
+            HostVms view,
             Consumer<Observation> inbox,
             ReplyRouter replies,
             Supplier<AgentLoop> loop) {
@@ -50,6 +52,7 @@ final class RecoveryWiring {
                                 ? new ProcessHypervisor(vms.program())
                                 : new LibvirtHypervisor(
                                         vms.uri(),
+ view,
                                         () -> AgentFacts.hookEnforces(loop.get().state()),
                                         changed,
                                         catalog.resolve("backup"),

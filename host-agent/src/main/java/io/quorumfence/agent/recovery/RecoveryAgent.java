@@ -29,8 +29,10 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -50,8 +52,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -258,8 +260,13 @@ public final class RecoveryAgent {
         return lookUp(catalog -> catalog.hasLeft(vm, host));
     }
 
-    private boolean lookUp(Predicate<Catalog> question) {
-        return runner.<Boolean>ask(caller -> new HostInput.Lookup(question, caller)).join();
+    /** What each VM that should run needs in huge pages, by page size. */
+    public Map<VmId, Map<Long, Long>> hugeMiB() {
+        return lookUp(Catalog::wanted).stream().collect(Collectors.toMap(VmEntry::vm, HugePages::neededBy));
+    }
+
+    private <R> R lookUp(Function<Catalog, R> question) {
+        return runner.<R>ask(caller -> new HostInput.Lookup<>(question, caller)).join();
     }
 
     /** The latest {@link RecoveryCalls.MemoryLimit}; unlimited until a coordinator has sent one. */

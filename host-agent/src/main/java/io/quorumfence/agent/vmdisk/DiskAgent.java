@@ -5,11 +5,13 @@ import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.alert.AlertLedger;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.Threads;
-import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.MemoryReading;
+import io.quorumfence.agent.recovery.host.UsageMeter;
 import io.quorumfence.agent.vmdisk.core.DiskAlert;
 import io.quorumfence.agent.vmdisk.core.DiskCalls;
 import io.quorumfence.agent.vmdisk.core.DiskCommand;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
+import io.quorumfence.agent.vmdisk.core.MemorySight;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
@@ -127,8 +129,10 @@ public final class DiskAgent {
 
     private CompletableFuture<Record> answer(DiskCalls.Question question) {
         try {
-            return CompletableFuture.completedFuture(
-                    watch.answer(question, HostResources.memory().availableMiB()));
+            MemoryReading now = MemoryReading.ofHost();
+            return CompletableFuture.completedFuture(watch.answer(
+                    question,
+                    new MemorySight(now.availableMiB(), now.hugePages(), spec.hugeMiB().get(), UsageMeter::residentMiB)));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

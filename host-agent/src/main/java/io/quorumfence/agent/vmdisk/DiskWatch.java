@@ -1,5 +1,6 @@
 package io.quorumfence.agent.vmdisk;
 
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.vmdisk.core.DiskAlert;
@@ -9,6 +10,7 @@ import io.quorumfence.agent.vmdisk.core.DiskCore;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.DiskSettings;
 import io.quorumfence.agent.vmdisk.core.DiskSight;
+import io.quorumfence.agent.vmdisk.core.MemorySight;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.nio.file.Path;
@@ -45,10 +47,15 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
      *
      * @param lane the qf-lane program
      * @param nowNs the clock of the agent's core
-     * @param disks shared with recovery
+     * @param disks shared with recovery, like {@code vms}
+     * @param hugeMiB what each VM of the catalog needs in huge pages; empty without a catalog. May block briefly
      */
     public record Spec(
-            DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight, Disks disks) {
+            DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight, Disks disks, HostVms vms, Supplier<Map<VmId, Map<Long, Long>>> hugeMiB) {
+        public Spec(DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight, Disks disks) {
+            this(settings, uri, lane, nowNs, sight, disks, new HostVms(uri), Map::of);
+        }
+
         public Spec(DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight) {
             this(settings, uri, lane, nowNs, sight, new Disks(Map.of("qf-lane", lane)));
         }
@@ -67,7 +74,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
         this.outlets = outlets;
         core = new DiskCore(spec.settings());
         writes = new WriteWatch(spec.uri(), spec.nowNs());
-        guests = new LibvirtGuests(spec.uri(), spec.nowNs(), this, this::take, writes);
+        guests = new LibvirtGuests(spec, this, this::take, writes);
         checks = new DiskChecks(spec.disks(), guests::cephKey, threads, this::take);
     }
 
@@ -103,9 +110,9 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
         return writes.awaitingWrite();
     }
 
-    synchronized DiskCalls.Answer answer(DiskCalls.Question question, long availableMiB) {
+    synchronized DiskCalls.Answer answer(DiskCalls.Question question, MemorySight memory) {
         return core.answer(
-                question, spec.sight().get().agent(), availableMiB, spec.nowNs().getAsLong());
+                question, spec.sight().get().agent(), memory, spec.nowNs().getAsLong());
     }
 
     synchronized boolean givesTurn(HostId peer) {

@@ -1,5 +1,7 @@
 package io.quorumfence.agent.vmdisk;
 
+import io.quorumfence.agent.host.DomainStatus;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.host.disk.LibRbd;
 import io.quorumfence.agent.probe.libvirt.DiskConnection;
@@ -11,7 +13,6 @@ import io.quorumfence.cause.Causes;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,22 +27,18 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that lists the VMs with their disks and passes on their I/O errors. */
+/** The thread that derives the VMs' disks from {@link HostVms}, and passes on their I/O errors. */
 final class LibvirtGuests implements Runnable, DiskConnection.Events {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtGuests.class);
-    /** Events tell of all but changed disks, so an idle host lists rarely. */
-    private static final long IDLE_S = 30;
     /** A failing disk raises an event for each request. */
     private static final long PAUSE_MS = 1_000;
-    /** So many definitions are read again with each list, to find disks that were plugged in or moved. */
-    private static final int REFRESHED = 10;
-
-    private static final long TROUBLED_NS = TimeUnit.SECONDS.toNanos(4);
+    private static final long IDLE_S = 30;
 
     private record Device(VmId vm, String alias) {}
 
     private record Known(DomainDisks disks, Map<String, Optional<String>> volumes, long readNs) {}
 
+    private final HostVms vms;
     private final DiskConnection connection;
     private final LongSupplier nowNs;
     private final DiskTrouble trouble;
@@ -54,10 +51,11 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     private final Map<VmId, Known> known = new ConcurrentHashMap<>();
     private String lastTrouble = "";
 
-    LibvirtGuests(String uri, LongSupplier nowNs, DiskTrouble trouble, Consumer<DiskInput> sink, WriteWatch writes) {
+    LibvirtGuests(DiskWatch.Spec spec, DiskTrouble trouble, Consumer<DiskInput> sink, WriteWatch writes) {
         this.writes = writes;
-        connection = new DiskConnection(uri, this);
-        this.nowNs = nowNs;
+        connection = new DiskConnection(spec.uri(), spec.vms(), this);
+        vms = spec.vms();
+        nowNs = spec.nowNs();
         this.trouble = trouble;
         this.sink = sink;
     }
@@ -65,6 +63,9 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     @Override
     public void ioError(VmId vm, String alias, boolean isFull) {
         errors.put(new Device(vm, alias), isFull);
+        if (targetOf(new Device(vm, alias)).isEmpty()) {
+            vms.invalidate(vm);
+        }
         changed();
     }
 
@@ -128,37 +129,34 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
         long begunNs = nowNs.getAsLong();
         Set<Device> unknown = new HashSet<>(errors.keySet());
         unknown.removeIf(device -> targetOf(device).isPresent());
-        Map<VmId, DiskConnection.Active> active = connection.list();
+        Map<VmId, HostVms.Vm> active = new HashMap<>(vms.look().vms());
+        active.values().removeIf(vm -> !vm.isActive());
         known.keySet().retainAll(active.keySet());
-        Set<VmId> stale = stale(unknown, begunNs);
         Identities ids = Identities.read();
-        List<RunningVm> vms = new ArrayList<>();
-        for (Map.Entry<VmId, DiskConnection.Active> entry : active.entrySet()) {
-            VmId vm = entry.getKey();
-            DiskConnection.Active state = entry.getValue();
+        List<RunningVm> listed = new ArrayList<>();
+        for (HostVms.Vm now : active.values()) {
+            VmId vm = now.status().vm();
             Optional<Known> found = Optional.ofNullable(known.get(vm))
-                    .filter(old -> old.disks().vm().run() == state.id());
-            if (found.isEmpty() || stale.contains(vm)) {
-                found = describe(ids, vm, state, found);
+                    .filter(old -> old.disks().vm().run() == now.status().id());
+            boolean isCurrent = found.filter(old ->
+                            old.readNs() == now.readNs() && !old.volumes().containsValue(Optional.empty()))
+                    .isPresent();
+            if (!isCurrent && !now.xml().isEmpty()) {
+                found = Optional.of(describe(ids, now, found));
             }
-            found.ifPresent(now -> {
-                known.put(vm, now);
-                vms.add(now.disks().vm().paused(pause(state)));
+            found.ifPresent(one -> {
+                known.put(vm, one);
+                listed.add(one.disks().vm().paused(pause(now.status())));
             });
         }
-        sink.accept(new DiskInput.Listed(vms, begunNs));
+        sink.accept(new DiskInput.Listed(listed, begunNs));
         passErrors();
         // Such as those of a CD, or of a VM that has ended.
         errors.keySet().removeAll(unknown);
     }
 
     /** What was found out about an image stays, because a host that has lost it can no longer tell. */
-    private Optional<Known> describe(Identities ids, VmId vm, DiskConnection.Active state, Optional<Known> old)
-            throws IOException {
-        Optional<String> xml = connection.xml(vm);
-        if (xml.isEmpty()) {
-            return old;
-        }
+    private Known describe(Identities ids, HostVms.Vm now, Optional<Known> old) throws IOException {
         Map<String, Optional<String>> volumes =
                 new HashMap<>(old.map(Known::volumes).orElse(Map.of()));
         volumes.values().removeIf(Optional::isEmpty);
@@ -167,32 +165,14 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
                         volumes.computeIfAbsent(pool + "/" + volume, key -> connection.volumePath(pool, volume)),
                 (path, isWritten) -> old.flatMap(before -> before.disks().shared(path, isWritten))
                         .orElseGet(() -> ids.source(path, isWritten)));
-        // libvirt adds the backing images while it starts the VM, which it lists as paused meanwhile.
-        long readNs = old.isEmpty() && state.isPaused() ? 0 : nowNs.getAsLong();
-        return Optional.of(new Known(DomainDisks.read(vm, state.id(), xml.get(), host), volumes, readNs));
+        return new Known(DomainDisks.read(now.status().vm(), now.status().id(), now.xml(), host), volumes, now.readNs());
     }
 
-    private Set<VmId> stale(Set<Device> unknown, long begunNs) {
-        Set<VmId> stale = new HashSet<>();
-        known.entrySet().stream()
-                .sorted(Comparator.comparingLong(entry -> entry.getValue().readNs()))
-                .limit(REFRESHED)
-                .forEach(entry -> stale.add(entry.getKey()));
-        unknown.forEach(device -> stale.add(device.vm()));
-        known.forEach((vm, old) -> {
-            boolean lacksPath = old.volumes().containsValue(Optional.empty());
-            if (begunNs - old.readNs() > TROUBLED_NS && (lacksPath || trouble.affects(vm))) {
-                stale.add(vm);
-            }
-        });
-        return stale;
-    }
-
-    private static RunningVm.Pause pause(DiskConnection.Active state) {
-        if (state.isPausedForError()) {
+    private static RunningVm.Pause pause(DomainStatus status) {
+        if (status.isPaused(DomainStatus.BY_IO_ERROR)) {
             return RunningVm.Pause.IO_ERROR;
         }
-        return state.isPaused() ? RunningVm.Pause.OTHER : RunningVm.Pause.NONE;
+        return status.state() == DomainStatus.State.PAUSED ? RunningVm.Pause.OTHER : RunningVm.Pause.NONE;
     }
 
     /** Passes on the errors of known disks. Any thread, so that a list that waits for one VM delays no alert. */

@@ -127,7 +127,7 @@ final class DiskMutants {
                 watch(
                         "offers-without-memory",
                         "MemoryBudget.java",
-                        "need.memoryMiB() <= leftMiB",
+                        "left.fits(need, false)",
                         "true",
                         "disk-no-memory"),
                 watch("offers-while-unfit", "Offers.java", "if (isFit && ", "if (", "disk-peer-unfit"),

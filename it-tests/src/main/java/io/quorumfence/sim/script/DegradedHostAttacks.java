@@ -97,7 +97,7 @@ final class DegradedHostAttacks {
 
     private static void drain(RecoveryStage cell) {
         fail(cell, Defect.NO_CARRIER, 2, 3);
-        cell.run(2_000);
+        cell.run(4_000); // An agent reads the carriers every two seconds, and reports each second.
         cell.recovery.drain(cell.h(1));
         cell.mustShow("blocked not-migrated h2 and h3 have no carrier");
     }

@@ -5,6 +5,7 @@ import io.quorumfence.coordinator.core.recovery.Packing.Option;
 import io.quorumfence.coordinator.core.recovery.PlacementRule.Subject;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.HostMemory;
 import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.VmFailure;
 import java.util.ArrayList;

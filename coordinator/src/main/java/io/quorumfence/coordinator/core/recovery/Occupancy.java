@@ -5,6 +5,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Balloon;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.HostMemory;
 import io.quorumfence.model.recovery.HostUsage;
 import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -228,6 +229,11 @@ final class Occupancy {
 
     private Load load(HostId host) {
         return loads.computeIfAbsent(
-                host, id -> new Load(new HashSet<>(), new Occupants(id), new HostMemory(settings, capacity(id))));
+                host, id -> new Load(new HashSet<>(), new Occupants(id), memoryOf(capacity(id))));
+    }
+
+    private HostMemory memoryOf(Capacity host) {
+        HugePages pools = host.survey() == null ? null : host.survey().hugePages();
+        return new HostMemory(settings::commitLimitMiB, host.totalMiB(), host.availableMiB(), pools);
     }
 }

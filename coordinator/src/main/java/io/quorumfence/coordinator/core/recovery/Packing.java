@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.model.recovery.HostMemory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.Packing.Item;
 import io.quorumfence.coordinator.core.recovery.Packing.Option;
+import io.quorumfence.model.recovery.HostMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -5,6 +5,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.HostMemory;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.probe.libvirt;
 
 import io.quorumfence.agent.host.DomainStatus;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.model.VmId;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.libvirt.LibvirtException;
 
 /**
  * What the disk watch asks of libvirt. Calls block. One thread makes all but {@link #resume} and {@link #secret}, which
@@ -34,28 +34,34 @@ public final class DiskConnection implements AutoCloseable {
     public record Active(int id, boolean isPaused, boolean isPausedForError) {}
 
     private final String uri;
-    private final Libvirt domains;
+    private final HostVms vms;
     private final Libvirt storage;
     private volatile boolean isAlive;
 
     /** Connects at the first call, and again after an error. */
     public DiskConnection(String uri, Events events) {
+        this(uri, new HostVms(uri), events);
+    }
+
+    /** The same, with a view that others share. */
+    public DiskConnection(String uri, HostVms vms, Events events) {
         this.uri = uri;
+        this.vms = vms;
         storage = new Libvirt(uri);
-        domains = new Libvirt(uri, client -> {
+        vms.listen(client -> {
             isAlive = true;
             client.onEnd(() -> isAlive = false);
             client.onIoError(events::ioError);
-            client.onLifecycle((domain, event, detail) -> events.changed());
             client.onWriteThreshold(events::writeBegun);
             events.connected();
-        });
+        }, events::changed);
     }
 
     /** Connects at once. */
     public static DiskConnection open(String uri, Events events) throws IOException {
         DiskConnection open = new DiskConnection(uri, events);
-        return open.domains.call(client -> open);
+        open.vms.look();
+        return open;
     }
 
     /** False once the daemon has closed the connection. Does not call the daemon. */
@@ -65,7 +71,9 @@ public final class DiskConnection implements AutoCloseable {
 
     /** One call to the daemon. */
     public Map<VmId, Active> list() throws IOException {
-        return domains.call(client -> client.statuses(LibvirtClient.ACTIVE)).stream()
+        return vms.look().vms().values().stream()
+                .filter(HostVms.Vm::isActive)
+                .map(HostVms.Vm::status)
                 .collect(Collectors.toMap(
                         DomainStatus::vm,
                         one -> new Active(
@@ -77,8 +85,8 @@ public final class DiskConnection implements AutoCloseable {
     /** The live definition; empty if it cannot be read, as when the VM has ended. */
     public Optional<String> xml(VmId vm) {
         try {
-            return domains.current().with(vm, domain -> domain.getXMLDesc(0));
-        } catch (LibvirtException | IOException e) {
+            return Optional.ofNullable(vms.recent().vms().get(vm)).map(HostVms.Vm::xml).filter(xml -> !xml.isEmpty());
+        } catch (IOException e) {
             return Optional.empty();
         }
     }
@@ -116,7 +124,7 @@ public final class DiskConnection implements AutoCloseable {
     @Override
     public void close() throws IOException {
         isAlive = false;
-        domains.disconnect();
+        vms.close();
         storage.disconnect();
     }
 }

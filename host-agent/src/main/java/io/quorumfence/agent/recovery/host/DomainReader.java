@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.host.disk.RbdLock;
@@ -104,19 +105,13 @@ final class DomainReader {
     }
 
     /** Call {@link #readStored} first. */
-    void readDescription(Domain domain, boolean isActive, Mounts mounts) throws LibvirtException, IOException {
+    void readDescription(Domain domain, HostVms.Vm vm, Mounts mounts) throws LibvirtException, IOException {
+        boolean isActive = vm.isActive();
         backupFiles = isActive ? BackupJobs.files(domain) : Set.of();
         Texts texts = isActive
-                ? new Texts(domain.getXMLDesc(0), liveXml(domain), persistent, Snapshots.names(domain))
+                ? new Texts(vm.xml(), liveXml(domain), persistent, Snapshots.names(domain))
                 : new Texts(persistent, persistent, persistent, Snapshots.names(domain));
-        Parsed known = parsed != null && parsed.texts.equals(texts) ? parsed : parse(domain, texts, mounts);
-        parsed = known;
-        if (known.balloon.filter(BalloonXml::isUnconfirmed).isPresent()) {
-            // A process that has just been killed has no size, and libvirt may still list it.
-            usedMiB = QemuProcess.of(known.profile.name())
-                    .map(QemuProcess::usedMiB)
-                    .or(() -> usedMiB);
-        }
+        parsed = parsed != null && parsed.texts.equals(texts) ? parsed : parse(domain, texts, mounts);
     }
 
     private Parsed parse(Domain domain, Texts texts, Mounts mounts) throws LibvirtException, IOException {
@@ -159,6 +154,10 @@ final class DomainReader {
                     autostart, state.files(), known.history.snapshots(), known.history.checkpoints(), false);
             List<Part> parts = new ArrayList<>(known.parts);
             parts.addAll(state.parts());
+            if (isActive && known.balloon.filter(BalloonXml::isUnconfirmed).isPresent()) {
+                // A process that has just been killed has no size, and libvirt may still list it.
+                usedMiB = QemuProcess.of(known.profile.name()).map(QemuProcess::usedMiB).or(() -> usedMiB);
+            }
             known.balloon.ifPresent(balloon -> parts.add(balloon.part(usedMiB)));
             return new Description(
                     new Definition(known.start, known.texts.persistent, isPaused, extras),

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainHandle;
 import io.quorumfence.agent.host.DomainStatus;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.model.VmId;
@@ -37,30 +38,29 @@ public final class LibvirtGuests implements GuestAccess {
     /** libvirt's error codes for a timeout differ between releases, and its texts between languages. */
     private static final long TIMED_OUT_NS = TimeUnit.SECONDS.toNanos(AGENT_TIMEOUT_S - 1);
 
-    /** Each paused domain costs a call, and a panicked one is paused only if its reset was interrupted. */
-    private static final int PAUSED_EVERY = 30;
 
-    private final Libvirt listening;
+    private final HostVms vms;
     private final Libvirt guests;
     private final Libvirt networkDriver;
     private final Map<VmId, String> events = new ConcurrentHashMap<>();
-    private Map<VmId, String> kept = Map.of();
-    private long looks;
 
     /** Connects at the first call. */
     public LibvirtGuests(String uri) {
-        listening = new Libvirt(uri, client -> client.onLifecycle(this::onEvent));
+        this(uri, new HostVms(uri));
+    }
+
+    LibvirtGuests(String uri, HostVms vms) {
+        this.vms = vms;
+        vms.listen(client -> client.onLifecycle(this::onEvent), () -> {});
         guests = new Libvirt(uri);
         networkDriver = new Libvirt(uri);
     }
 
     @Override
     public Panics panics() throws IOException {
-        int which = LibvirtClient.HALTED | (looks++ % PAUSED_EVERY == 0 || !kept.isEmpty() ? LibvirtClient.PAUSED : 0);
-        kept = listening.call(client -> client.withDomains(
-                which,
-                domains -> domains.filter(domain -> domain.status().hasPanicked())
-                        .collect(Collectors.toUnmodifiableMap(domain -> domain.vm, domain -> domain.name))));
+        Map<VmId, String> kept = vms.recent().vms().values().stream()
+                .filter(vm -> vm.status().hasPanicked())
+                .collect(Collectors.toUnmodifiableMap(vm -> vm.status().vm(), HostVms.Vm::name));
         Map<VmId, String> news = Map.copyOf(events);
         news.forEach(events::remove);
         return new Panics(kept, news);

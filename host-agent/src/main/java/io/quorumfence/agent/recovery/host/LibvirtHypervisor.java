@@ -3,11 +3,15 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.effect.local.HookPlace;
 import io.quorumfence.agent.host.DomainHandle;
 import io.quorumfence.agent.host.DomainStatus;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.Identities;
+import io.quorumfence.agent.recovery.host.Hypervisor.Active;
+import io.quorumfence.agent.recovery.host.Hypervisor.Description;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
+import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Vitals;
@@ -15,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import net.schmizz.sshj.connection.channel.direct.Session;
 import org.jspecify.annotations.Nullable;
 import org.libvirt.Domain;
 import org.libvirt.Error.ErrorNumber;
@@ -32,20 +36,14 @@ import org.libvirt.LibvirtException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Watches libvirt over a connection of its own, so that recovery never delays the VM lists that fencing needs. */
+/** Adds to {@link HostVms} what only recovery needs, such as stored definitions and their secrets. */
 public final class LibvirtHypervisor implements Hypervisor {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtHypervisor.class);
     private static final Path LOGS = Path.of("/var/log/libvirt/qemu");
-    /** In case neither an event nor {@link LibvirtFiles} tells of a change. */
-    private static final long POLL_NS = TimeUnit.SECONDS.toNanos(3);
+    /** Nobody asks for the end of a VM that came and went between two scans. */
+    private static final long END_NS = TimeUnit.MINUTES.toNanos(10);
 
-    private static final long INACTIVE_POLL_NS = TimeUnit.SECONDS.toNanos(10);
-
-    /** In one scan. Thousands of stopped VMs must not delay the news about the running ones. */
-    private static final int INACTIVE_POLLS_MAX = 16;
-
-    /** The domains whose status in the latest list is from an earlier one. */
-    private final Set<VmId> unasked = new HashSet<>();
+    private record Ended(End how, long atNs) {}
 
     private final String uri;
     private final BooleanSupplier hookEnforces;
@@ -53,26 +51,22 @@ public final class LibvirtHypervisor implements Hypervisor {
     private final FileSeal seal;
     private final FirmwareHome firmware;
     private final Map<String, Long> rescannedNs = new ConcurrentHashMap<>();
-    private final Map<VmId, Known> domains = new HashMap<>();
-    private final Map<String, VmId> vmOfName = new ConcurrentHashMap<>();
-    private final Set<VmId> stale = ConcurrentHashMap.newKeySet();
-    private final LibvirtFiles files =
-            new LibvirtFiles(name -> Optional.ofNullable(vmOfName.get(name)).ifPresent(this::invalidate));
-    private final Runnable changed;
+    private final Map<VmId, Known> domains = new ConcurrentHashMap<>();
+    private final HostVms vms;
+    private final GuestAccess guests;
     private final Libvirt libvirt;
     private final LockRights lockRights;
     private final List<DriverListing> drivers;
-    private final Map<VmId, End> ends = new ConcurrentHashMap<>();
-    private Map<VmId, DomainStatus> states = Map.of();
+    private final Map<VmId, Ended> ends = new ConcurrentHashMap<>();
+    private HostVms.@Nullable Snapshot listed;
     private Identities identities = new Identities(new Mounts(List.of()));
 
     private static final class Known {
         final DomainReader reader;
 
-        @Nullable
-        DomainStatus state;
+        /** As it was when its stored definition was read. */
+        volatile HostVms.@Nullable Vm seen;
 
-        long readNs;
         boolean isDescribed;
 
         Known(FileSeal seal) {
@@ -94,14 +88,23 @@ public final class LibvirtHypervisor implements Hypervisor {
      */
     public LibvirtHypervisor(
             String uri, BooleanSupplier hookEnforces, Runnable changed, Path backups, List<byte[]> keys) {
+        this(uri, new HostVms(uri), hookEnforces, changed, backups, keys);
+    }
+
+    /** The same, with a view that others share. */
+    public LibvirtHypervisor(
+            String uri, HostVms vms, BooleanSupplier hookEnforces, Runnable changed, Path backups, List<byte[]> keys) {
         this.uri = uri;
+        this.vms = vms;
+        guests = new LibvirtGuests(uri, vms);
         lockRights = LockRights.through(uri);
         this.backups = new Backups(backups);
         seal = new FileSeal(keys);
         firmware = new FirmwareHome(seal, new ConcurrentHashMap<>());
         this.hookEnforces = hookEnforces;
-        this.changed = changed;
-        libvirt = new Libvirt(uri, this::prepare);
+        // libvirt probes qemu at the first use, which takes seconds; not during a failover.
+        libvirt = new Libvirt(uri, LibvirtClient::getCapabilities);
+        vms.listen(this::prepare, changed);
         drivers = List.of(
                 new DriverListing(uri, Vitals.NETWORK, client -> List.of(client.listNetworks())),
                 new DriverListing(uri, DiskXml.POOL, client -> List.of(client.listStoragePools())),
@@ -110,81 +113,64 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     @Override
     public Map<VmId, Active> list() throws IOException {
-        unasked.clear();
-        states = libvirt.call(client -> client.withDomains(
-                LibvirtClient.ALL, all -> all.collect(Collectors.toMap(domain -> domain.vm, this::status))));
+        HostVms.Snapshot before = listed;
+        listed = null;
+        HostVms.Snapshot now = vms.look();
+        if (before != null && before.connection() != now.connection()) {
+            // Another user of the view has met the error. Recovery must know too that it has not watched.
+            throw new IOException("libvirt has restarted");
+        }
+        libvirt.call(client -> client);
+        listed = now;
         identities = Identities.read();
-        files.renew();
-        domains.keySet().retainAll(states.keySet());
-        vmOfName.values().retainAll(states.keySet());
-        firmware.variables().keySet().retainAll(states.keySet());
-        stale.retainAll(states.keySet());
-        return states.values().stream()
-                .filter(state -> state.id() >= 0)
+        domains.keySet().retainAll(now.vms().keySet());
+        firmware.variables().keySet().retainAll(now.vms().keySet());
+        ends.values().removeIf(end -> now.begunNs() - end.atNs > END_NS);
+        return now.vms().values().stream()
+                .filter(HostVms.Vm::isActive)
+                .map(HostVms.Vm::status)
                 .collect(Collectors.toMap(
                         DomainStatus::vm, state -> new Active(state.id(), state.isSettled(), state.isMigrated())));
     }
 
-    /** The list shows that a domain is still off. With thousands of them, a call for each would take seconds. */
-    private DomainStatus status(DomainHandle domain) {
-        DomainStatus before = states.get(domain.vm);
-        if (domain.id >= 0 || before == null || before.id() >= 0 || stale.contains(domain.vm)) {
-            return domain.status();
-        }
-        unasked.add(domain.vm);
-        return before;
-    }
-
-    /** A domain may have started and ended between two lists, so an earlier reason for its end must not count. */
-    private Optional<DomainStatus> currentStatus(VmId vm) {
-        try {
-            return unasked.contains(vm)
-                    ? libvirt.current().withHandle(vm, DomainHandle::status)
-                    : Optional.ofNullable(states.get(vm));
-        } catch (LibvirtException | IOException e) {
-            return Optional.empty();
-        }
+    private Map<VmId, HostVms.Vm> listed() {
+        return listed == null ? Map.of() : listed.vms();
     }
 
     @Override
     public Map<VmId, Stored> stored() throws IOException {
         Map<VmId, Stored> all = new HashMap<>();
-        long inactive = states.values().stream().filter(state -> state.id() < 0).count();
-        long inactivePollNs = Math.max(INACTIVE_POLL_NS, TimeUnit.SECONDS.toNanos(4 * inactive / INACTIVE_POLLS_MAX));
-        int polls = 0;
-        for (DomainStatus state : states.values()) {
-            Known domain = domains.computeIfAbsent(state.vm(), vm -> new Known(seal));
-            long ageNs = System.nanoTime() - domain.readNs;
-            if (stale.remove(state.vm())
-                    || !state.equals(domain.state)
-                    || (state.id() >= 0 ? ageNs >= POLL_NS : ageNs >= inactivePollNs && polls++ < INACTIVE_POLLS_MAX)) {
-                domain.state = null;
-                domain.isDescribed = false;
-                if (read(state, found -> domain.reader.readStored(found, state.id() >= 0))) {
-                    domain.state = state;
-                    domain.readNs = System.nanoTime();
-                }
-            }
-            firmware.variables().put(state.vm(), domain.reader.variables());
-            domain.reader.stored().ifPresent(stored -> all.put(state.vm(), stored));
+        for (HostVms.Vm now : listed().values()) {
+            VmId vm = now.status().vm();
+            known(now).reader.stored().ifPresent(stored -> all.put(vm, stored));
         }
         return all;
     }
 
+    private Known known(HostVms.Vm now) throws IOException {
+        Known domain = domains.computeIfAbsent(now.status().vm(), id -> new Known(seal));
+        if (!now.equals(domain.seen)) {
+            domain.isDescribed = false;
+            domain.seen = read(now, found -> domain.reader.readStored(found, now.isActive())) ? now : null;
+        }
+        firmware.variables().put(now.status().vm(), domain.reader.variables());
+        return domain;
+    }
+
     @Override
     public Optional<Description> describe(VmId vm) {
-        DomainStatus state = Objects.requireNonNull(states.get(vm), "only listed VMs are described");
+        HostVms.Vm now = Objects.requireNonNull(listed().get(vm), "only listed VMs are described");
+        DomainStatus state = now.status();
         Known domain = domains.computeIfAbsent(vm, id -> new Known(seal));
-        boolean isActive = state.id() >= 0;
+        boolean isActive = now.isActive();
         try {
-            domain.isDescribed = (domain.isDescribed && state.equals(domain.state) && !stale.contains(vm))
-                    || read(state, found -> {
-                        domain.reader.readStored(found, isActive);
-                        domain.reader.readDescription(found, isActive, identities.mounts());
-                    });
+            domain.isDescribed = now.equals(known(now).seen)
+                    && (domain.isDescribed
+                            || read(now, found -> domain.reader.readDescription(found, now, identities.mounts())));
         } catch (IOException | InvalidPathException e) {
             LOG.debug("cannot describe VM {}: {}", vm, e.getMessage());
             domain.isDescribed = false;
+            vms.invalidate(vm);
         }
         boolean startsAtBoot = domain.reader.autostart() && !hookEnforces.getAsBoolean();
         return domain.reader
@@ -207,8 +193,8 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     @Override
     public void invalidate(VmId vm) {
-        stale.add(vm);
-        changed.run();
+        vms.invalidate(vm);
+        Optional.ofNullable(domains.get(vm)).ifPresent(domain -> domain.seen = null);
     }
 
     private interface Reading {
@@ -216,27 +202,29 @@ public final class LibvirtHypervisor implements Hypervisor {
     }
 
     /** False if the domain has gone, started or ended since it was listed. */
-    private boolean read(DomainStatus state, Reading reading) throws IOException {
-        try {
-            return libvirt.current()
-                    .with(state.vm(), domain -> {
-                        vmOfName.put(domain.getName(), state.vm());
-                        reading.from(domain);
-                        return domain.getID() == state.id() && (domain.isActive() == 1) == (state.id() >= 0);
-                    })
-                    .orElse(false);
-        } catch (LibvirtException e) {
-            if (e.getError().getCode() == ErrorNumber.VIR_ERR_NO_DOMAIN) {
-                return false;
+    private boolean read(HostVms.Vm vm, Reading reading) throws IOException {
+        return libvirt.call(client -> {
+            try {
+                return client.with(vm.status().vm(), domain -> {
+                            reading.from(domain);
+                            return domain.getID() == vm.status().id() && (domain.isActive() == 1) == vm.isActive();
+                        })
+                        .orElse(false);
+            } catch (LibvirtException e) {
+                if (e.getError().getCode() == ErrorNumber.VIR_ERR_NO_DOMAIN) {
+                    return false;
+                }
+                throw e;
             }
-            throw new IOException(e.getMessage(), e);
-        }
+        });
     }
 
     @Override
     public Optional<End> endOf(VmId vm, String name) {
         return Optional.ofNullable(ends.remove(vm))
-                .or(() -> currentStatus(vm)
+                .map(Ended::how)
+                .or(() -> Optional.ofNullable(listed().get(vm))
+                        .map(HostVms.Vm::status)
                         .filter(state -> state.state() == DomainStatus.State.SHUT_OFF)
                         .flatMap(state -> DomainEnds.ofShutoffReason(state.reason())))
                 .or(() -> DomainEnds.ofLog(LOGS.resolve(name + ".log")));
@@ -249,7 +237,8 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     @Override
     public boolean hasCrashed(String name) {
-        return DomainEnds.hasCrashed(LOGS.resolve(name + ".log"));
+        // The log of a running qemu ends like that of one that has crashed.
+        return QemuProcess.of(name).isEmpty() && DomainEnds.hasCrashed(LOGS.resolve(name + ".log"));
     }
 
     @Override
@@ -266,7 +255,7 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     @Override
     public Optional<GuestAccess> guests() {
-        return Optional.of(new LibvirtGuests(uri));
+        return Optional.of(guests);
     }
 
     @Override
@@ -293,15 +282,13 @@ public final class LibvirtHypervisor implements Hypervisor {
         if (event == LibvirtClient.Lifecycle.STARTED) {
             ends.remove(domain.vm);
         } else if (event == LibvirtClient.Lifecycle.STOPPED) {
-            DomainEnds.ofEvent(detail).ifPresent(end -> ends.put(domain.vm, end));
+            DomainEnds.ofEvent(detail).ifPresent(end -> ends.put(domain.vm, new Ended(end, System.nanoTime())));
         }
-        invalidate(domain.vm);
     }
 
-    private void prepare(LibvirtClient client) throws LibvirtException, IOException {
+    private void prepare(LibvirtClient client) throws IOException {
         ends.clear(); // A domain may have started and ended again while no event arrived.
         client.onLifecycle(this::onEvent);
-        // libvirt probes qemu at the first use, which takes seconds; not during a failover.
-        client.getCapabilities();
+        libvirt.disconnect();
     }
 }

@@ -54,6 +54,11 @@ public final class UsageMeter {
         this.root = root;
     }
 
+    /** The memory that the process of the VM with this name has; 0 if it has none. Any thread. */
+    public static long residentMiB(String name) {
+        return QemuProcess.of(name).map(QemuProcess::residentMiB).orElse(0L);
+    }
+
     /** Empty at the first call, and if the kernel does not tell. A VM's CPU load is 0 until its second measurement. */
     public Optional<HostUsage> measure(List<VmEntry> running, long nowNs) {
         double kept = Math.exp((measuredNs - nowNs) / SMOOTHING_NS);

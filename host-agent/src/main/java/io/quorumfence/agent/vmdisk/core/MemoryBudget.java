@@ -1,73 +1,77 @@
 package io.quorumfence.agent.vmdisk.core;
 
-import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.HostMemory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The memory that this host has reserved for other hosts' VMs, across all questions and all hosts that ask. */
 final class MemoryBudget {
     /** A guest touches its memory slowly, so the kernel's figure does not show a new VM for about this long. */
     private static final long GROWING_NS = 600 * Reads.SECOND;
 
-    private record Reservation(long memoryMiB, long askedNs) {}
+    private record Reservation(HostMemory.Need need, long askedNs) {}
 
     /** Oldest first, which is their rank when memory gets short. */
     private final Map<VmId, Reservation> reserved = new LinkedHashMap<>();
+    /** When each running VM came. */
+    private Map<VmId, Long> arrivedNs = Map.of();
 
-    private Set<VmId> running = Set.of();
-    private long committedMiB;
+    private @Nullable List<RunningVm> running;
     private long limitMiB = Long.MAX_VALUE;
-    private long freeMiB;
-
-    /** Committed and available memory before the latest VMs arrived. */
-    private long earlierCommittedMiB;
-
-    private long earlierAvailableMiB;
-    private long grewNs = Timing.NEVER;
-    private long measuredNs = Timing.NEVER;
+    private Map<VmId, Map<Long, Long>> hugeMiB = Map.of();
+    private HostMemory free = new HostMemory(any -> 0, 0, 0, null);
 
     void listed(List<RunningVm> vms, long nowNs) {
-        long sumMiB = vms.stream().mapToLong(RunningVm::memoryMiB).sum();
-        grewNs = sumMiB > committedMiB ? nowNs : grewNs;
-        committedMiB = sumMiB;
-        running = vms.stream().map(RunningVm::vm).collect(Collectors.toSet());
-        reserved.keySet().removeAll(running);
+        long newNs = running == null ? nowNs - GROWING_NS : nowNs;
+        arrivedNs = vms.stream()
+                .collect(Collectors.toMap(RunningVm::vm, vm -> arrivedNs.getOrDefault(vm.vm(), newNs)));
+        running = vms;
+        reserved.keySet().removeAll(arrivedNs.keySet());
     }
 
     void limit(long commitLimitMiB) {
         limitMiB = commitLimitMiB;
     }
 
-    /** Takes the kernel's figure before each answer. A reservation ends when its host has stopped asking. */
-    void measured(long availableMiB, long nowNs) {
+    /** Takes the kernel's figures before each answer. A reservation ends when its host has stopped asking. */
+    void measured(MemorySight sight, long nowNs) {
         reserved.values().removeIf(one -> nowNs - one.askedNs() > Offers.KEPT_NS);
-        if (committedMiB <= earlierCommittedMiB || nowNs - Math.min(grewNs, measuredNs) > GROWING_NS) {
-            earlierCommittedMiB = committedMiB;
-            earlierAvailableMiB = availableMiB;
+        hugeMiB = sight.hugeMiB();
+        free = new HostMemory(any -> limitMiB, 0, sight.availableMiB(), hugeMiB.isEmpty() ? null : sight.pools());
+        for (RunningVm vm : Objects.requireNonNullElse(running, List.<RunningVm>of())) {
+            free.runs(need(vm.vm(), vm.memoryMiB()));
+            if (nowNs - arrivedNs.getOrDefault(vm.vm(), nowNs) < GROWING_NS) {
+                free.grows(need(vm.vm(), vm.memoryMiB()), sight.residentMiB().applyAsLong(vm.name()));
+            }
         }
-        measuredNs = nowNs;
-        long arrivedMiB = committedMiB - earlierCommittedMiB;
-        freeMiB = Math.min(Math.min(availableMiB, earlierAvailableMiB - arrivedMiB), limitMiB - committedMiB);
+    }
+
+    private HostMemory.Need need(VmId vm, long memoryMiB) {
+        return new HostMemory.Need(memoryMiB, memoryMiB, hugeMiB.getOrDefault(vm, Map.of()));
     }
 
     /** Makes or renews the VM's reservation; false if it does not fit. A need of no memory ends the reservation. */
-    boolean reserve(DiskCalls.Need need, long nowNs) {
-        if (need.memoryMiB() <= 0 || running.contains(need.vm())) {
-            release(need.vm());
+    boolean reserve(DiskCalls.Need asked, long nowNs) {
+        if (asked.memoryMiB() <= 0 || arrivedNs.containsKey(asked.vm())) {
+            release(asked.vm());
             return true;
         }
-        long leftMiB = freeMiB
-                - reserved.entrySet().stream()
-                        .takeWhile(entry -> !entry.getKey().equals(need.vm()))
-                        .mapToLong(entry -> entry.getValue().memoryMiB())
-                        .sum();
-        boolean fits = need.memoryMiB() <= leftMiB;
+        HostMemory left = free;
+        for (Map.Entry<VmId, Reservation> earlier : reserved.entrySet()) {
+            if (earlier.getKey().equals(asked.vm())) {
+                break;
+            }
+            left = left.with(earlier.getValue().need());
+        }
+        HostMemory.Need need = need(asked.vm(), asked.memoryMiB());
+        boolean fits = left.fits(need, false);
         if (fits) {
-            reserved.put(need.vm(), new Reservation(need.memoryMiB(), nowNs));
+            reserved.put(asked.vm(), new Reservation(need, nowNs));
         }
         return fits;
     }

@@ -26,9 +26,9 @@ final class Offers {
     }
 
     /** Answers from the latest checks, so the first answer about a disk is no. */
-    DiskCalls.Answer answer(DiskCalls.Question question, boolean isFit, long availableMiB, long nowNs) {
+    DiskCalls.Answer answer(DiskCalls.Question question, boolean isFit, MemorySight sight, long nowNs) {
         List<VmId> usable = new ArrayList<>();
-        memory.measured(availableMiB, nowNs);
+        memory.measured(sight, nowNs);
         Set<String> reached =
                 Stream.concat(own.workingIds(nowNs), reads.workingIds(nowNs)).collect(Collectors.toSet());
         for (DiskCalls.Need need : question.vms()) {

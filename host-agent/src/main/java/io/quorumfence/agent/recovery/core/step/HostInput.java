@@ -9,7 +9,7 @@ import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /** What happens to recovery on a host. */
 public sealed interface HostInput {
@@ -50,7 +50,7 @@ public sealed interface HostInput {
     record Called(String path, Record request, Caller<Record> caller) implements HostInput {}
 
     /** A question that only reads the catalog. */
-    record Lookup(Predicate<Catalog> question, Caller<Boolean> caller) implements HostInput {}
+    record Lookup<R>(Function<Catalog, R> question, Caller<R> caller) implements HostInput {}
 
     /** The fencing core is deciding on this request, so its VM may be about to start here. */
     record PermitAsked(RequestObservation.GrantAsked asked) implements HostInput {}

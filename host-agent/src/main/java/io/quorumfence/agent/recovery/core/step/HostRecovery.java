@@ -145,8 +145,8 @@ public final class HostRecovery {
             scans.soon();
         } else if (input instanceof HostInput.Called call) {
             agenda.serve(call.caller(), () -> true, 0, () -> Objects.requireNonNull(handlers.get(call.path())).accept(call));
-        } else if (input instanceof HostInput.Lookup lookup) {
-            agenda.serve(lookup.caller(), () -> true, 0, () -> agenda.reply(lookup.caller(), lookup.question().test(catalog)));
+        } else if (input instanceof HostInput.Lookup<?> lookup) {
+            lookUp(lookup);
         } else if (input instanceof HostInput.PermitAsked permit) {
             starts.permitAsked(permit.asked());
         } else if (input instanceof HostInput.DisksAsked asked) {
@@ -173,6 +173,10 @@ public final class HostRecovery {
         }
     }
 
+
+    private <R> void lookUp(HostInput.Lookup<R> it) {
+        agenda.serve(it.caller(), () -> true, 0, () -> agenda.reply(it.caller(), it.question().apply(catalog)));
+    }
 
     private void heard(HostInput.Heard heard) {
         core.catalog().heard(heard.host(), heard.marks());

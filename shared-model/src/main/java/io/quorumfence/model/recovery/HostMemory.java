@@ -1,21 +1,20 @@
-package io.quorumfence.coordinator.core.recovery;
+package io.quorumfence.model.recovery;
 
-import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.model.recovery.HugePages.Pool;
-import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one host within a planning pass. Each size of huge pages is counted by itself, apart from ordinary
+ * The memory of one host within one decision, for placement and for the disk watch. Each size of huge pages is counted by itself, apart from ordinary
  * memory. An older agent reports no pools, so all its memory counts as ordinary, for any VM.
  */
-final class HostMemory {
+public final class HostMemory {
     /** The page size that stands for ordinary memory. */
-    static final long ORDINARY = HugePages.ORDINARY_KIB;
+    public static final long ORDINARY = HugePages.ORDINARY_KIB;
 
     /**
      * The memory of one VM.
@@ -24,8 +23,8 @@ final class HostMemory {
      * @param nowMiB counts against the available memory; a balloon can make it less than the total
      * @param hugeMiB the share in huge pages, by page size in KiB
      */
-    record Need(long totalMiB, long nowMiB, Map<Long, Long> hugeMiB) {
-        Need plus(Need other) {
+    public record Need(long totalMiB, long nowMiB, Map<Long, Long> hugeMiB) {
+        public Need plus(Need other) {
             return new Need(totalMiB + other.totalMiB, nowMiB + other.nowMiB, sum(hugeMiB, other.hugeMiB, 1));
         }
     }
@@ -37,13 +36,16 @@ final class HostMemory {
     private long committedMiB;
     private long availableMiB;
 
-    HostMemory(RecoverySettings settings, Capacity capacity) {
-
-        huge = capacity.survey() == null ? null : capacity.survey().hugePages();
-        limitMiB = settings.commitLimitMiB(
-                capacity.totalMiB() - pools().stream().mapToLong(Pool::totalMiB).sum());
-        availableMiB = capacity.availableMiB()
-                - pools().stream().mapToLong(Pool::freeMiB).sum();
+    /**
+     * Both amounts include the huge pages.
+     *
+     * @param limit gives the commit limit for an amount of ordinary memory
+     */
+    public HostMemory(LongUnaryOperator limit, long totalMiB, long availableMiB, @Nullable HugePages huge) {
+        this.huge = huge;
+        limitMiB = limit.applyAsLong(
+                totalMiB - pools().stream().mapToLong(Pool::totalMiB).sum());
+        this.availableMiB = availableMiB - pools().stream().mapToLong(Pool::freeMiB).sum();
     }
 
     private HostMemory(HostMemory other) {
@@ -56,19 +58,19 @@ final class HostMemory {
     }
 
     /** A copy that also expects this VM. */
-    HostMemory with(Need vm) {
+    public HostMemory with(Need vm) {
         HostMemory copy = new HostMemory(this);
         copy.expects(vm);
         return copy;
     }
 
     /** Keeps free what a VM that has just arrived has not touched yet. */
-    void grows(Need vm, long usedMiB) {
+    public void grows(Need vm, long usedMiB) {
         availableMiB -= Math.max(0, ordinaryNowMiB(vm) - usedMiB);
     }
 
     /** Counts a VM of this host on another one instead. */
-    void handOver(Need vm, HostMemory destination) {
+    public void handOver(Need vm, HostMemory destination) {
         count(vm, -1);
         destination.count(vm, 1);
     }
@@ -81,13 +83,13 @@ final class HostMemory {
     }
 
     /** Counts a VM whose memory the host's report already shows as used. */
-    void runs(Need vm) {
+    public void runs(Need vm) {
         committedMiB += ordinaryMiB(vm);
         hugeCommittedMiB = sum(hugeCommittedMiB, hugeMiB(vm), 1);
     }
 
     /** Counts a VM that is on its way to the host. */
-    void expects(Need vm) {
+    public void expects(Need vm) {
         long grownMiB = grownMiB(vm, false);
         availableMiB -= ordinaryNowMiB(vm) + grownMiB;
         committedMiB += grownMiB;
@@ -100,7 +102,7 @@ final class HostMemory {
      *
      * @param isOwn the host has had the VM before. A host that its owner overcommitted takes its own VMs back
      */
-    Optional<String> shortage(Need vm, boolean isOwn) {
+    public Optional<String> shortage(Need vm, boolean isOwn) {
         for (Map.Entry<Long, Long> needed : hugeMiB(vm).entrySet()) {
             long freeMiB = Math.max(
                     0, leftMiB(needed.getKey(), isOwn) + pool(needed.getKey()).growthMiB());
@@ -121,7 +123,7 @@ final class HostMemory {
     }
 
     /** Whether there is no {@link #shortage}. A search asks this many times, so it avoids the wording. */
-    boolean fits(Need vm, boolean isOwn) {
+    public boolean fits(Need vm, boolean isOwn) {
         return vm.hugeMiB().isEmpty()
                 ? hasOrdinary(vm.totalMiB(), vm.nowMiB(), isOwn)
                 : shortage(vm, isOwn).isEmpty();
@@ -131,12 +133,12 @@ final class HostMemory {
         return nowMiB <= availableMiB() && (isOwn || totalMiB <= Math.max(0, uncommittedMiB()));
     }
 
-    long availableMiB() {
+    public long availableMiB() {
         return Math.max(0, availableMiB);
     }
 
     /** What the ordinary memory of the host's VMs may add up to. */
-    long limitMiB() {
+    public long limitMiB() {
         return limitMiB;
     }
 
@@ -145,7 +147,7 @@ final class HostMemory {
     }
 
     /** What the host can give to VMs of other hosts, in pages of this size. */
-    long freeMiB(long pageKiB) {
+    public long freeMiB(long pageKiB) {
         return Math.max(
                 0,
                 pageKiB == ORDINARY || huge == null
@@ -154,20 +156,20 @@ final class HostMemory {
     }
 
     /** How empty the host is, in the kind of memory that the VM uses. */
-    long roomMiB(Need vm) {
+    public long roomMiB(Need vm) {
         return vm.hugeMiB().isEmpty() || huge == null
                 ? uncommittedMiB()
                 : hugeMiB(vm).keySet().stream().mapToLong(this::freeMiB).sum();
     }
 
     /** What the VM takes on this host, in MiB by page size. */
-    Map<Long, Long> bySize(Need vm) {
+    public Map<Long, Long> bySize(Need vm) {
         Map<Long, Long> all = new TreeMap<>(hugeMiB(vm));
         all.put(ORDINARY, ordinaryMiB(vm));
         return all;
     }
 
-    long uncommittedMiB() {
+    public long uncommittedMiB() {
         return limitMiB - committedMiB;
     }
 
