@@ -150,8 +150,11 @@ class Cell:
         if down:
             each(self.end_jvm, HOSTS)
 
+    def is_on(self, host: str) -> bool:
+        return (self.lab / f"boxes/{host}/ctl/pid").exists()
+
     def power_on(self, host: str) -> None:
-        if not (self.lab / f"boxes/{host}/ctl/pid").exists():
+        if not self.is_on(host):
             self.box("power-on", host)
             self.bridge(host)
             until("libvirt answers", (self.lab / f"boxes/{host}/ctl/libvirt-up").exists, 60)

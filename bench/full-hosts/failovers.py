@@ -164,10 +164,14 @@ class Failovers:
 
     def virsh(self) -> Figures:
         """Starts the VMs of the last round again where they are, without agents, coordinators or hook."""
-        places = self.moved
-        if sum(map(len, places.values())) != len(self.vms):
-            raise RuntimeError("the last failover was not completed")
         self.stop_product()
+        if self.cell.is_on("h1"):
+            self.cell.box("power-off", "h1")
+        places = {host: [name for name in self.vms if self.guests.runs(host, name)] for host in SURVIVORS}
+        lost = [name for name in self.vms if not any(name in vms for vms in places.values())]
+        for turn, host in enumerate(SURVIVORS):
+            self.guests.fill({host: lost[turn::2]})
+            places[host] += lost[turn::2]
         self.guests.virsh(places, "destroy {}", AT_ONCE)
         with ThreadPoolExecutor(1) as pool:
             began = time.time()

@@ -37,8 +37,6 @@ def parse() -> argparse.Namespace:
     options.parts = set(options.parts.split(",")) - {"none"}
     if not options.parts <= set(PARTS):
         parser.error(f"--parts takes none, or some of {','.join(PARTS)}")
-    if "virsh" in options.parts and options.parts.isdisjoint(targets.FAILOVERS):
-        parser.error("the part virsh starts the VMs of a failover again, so it needs one")
     if not 1 <= options.vms <= 300 or options.seconds <= 0:
         parser.error("--vms must be from 1 to 300, and --seconds positive")
     if options.baseline and not (options.baseline / "it-tests/target/it-tests.jar").exists():

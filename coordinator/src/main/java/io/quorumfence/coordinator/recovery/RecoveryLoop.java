@@ -48,6 +48,9 @@ public final class RecoveryLoop implements GateListener {
     private static final long CALL_MS = 6_000;
     private static final long TICK_MS = 500;
     private static final long BATCH_MS = 25;
+    /** A large failover asks for a step all the time, and its starts need the CPU of the coordinator's host. */
+    private static final int PAUSE_PER_STEP = 9;
+
     private static final long POLL_PAUSE_MS = 100;
     private static final long LIMIT_REPEAT_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int EFFECT_LOOKS = 30;
@@ -66,6 +69,7 @@ public final class RecoveryLoop implements GateListener {
     private Risks risks = Risks.NONE;
     private Map<VmId, String> logged = Map.of();
     private boolean isStepDue;
+    private long nextStepNs;
     private long recordVersion;
 
     private RecoveryLoop(
@@ -290,9 +294,12 @@ public final class RecoveryLoop implements GateListener {
     private void stepSoon() {
         if (!isStepDue && !gate.isStopped()) {
             isStepDue = true;
-            vertx.setTimer(BATCH_MS, id -> {
+            long pauseMs = Math.min(TICK_MS / 2, TimeUnit.NANOSECONDS.toMillis(nextStepNs - gate.nowNs()));
+            vertx.setTimer(Math.max(BATCH_MS, pauseMs), id -> {
                 isStepDue = false;
+                long begunNs = gate.nowNs();
                 step();
+                nextStepNs = gate.nowNs() + PAUSE_PER_STEP * (gate.nowNs() - begunNs);
             });
         }
     }
