@@ -10,6 +10,7 @@ import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.StartStep;
 import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.agent.recovery.core.step.HostRecovery;
@@ -126,8 +127,9 @@ public final class RecoveryAgent {
     private void serveStarts() {
         StartCheck checks = new StartCheck(resources);
         runner.serve(HostCommand.CheckStart.class, threads, it -> {
+            StartStep.Check check = it.check();
             StartCheck.Result found =
-                    checks.run(hypervisor, it.check().parts(), it.check().leftovers(), it.check().known());
+                    checks.run(hypervisor, check.parts(), check.leftovers(), check.known(), check.proof());
             return new HostCommand.Checked(found.sights(), found.overlay());
         });
         runner.serve(HostCommand.Redeem.class, threads, it -> permits.redeem(it.permit(), it.vm()));

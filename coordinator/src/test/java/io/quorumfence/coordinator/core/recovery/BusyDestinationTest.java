@@ -105,6 +105,18 @@ class BusyDestinationTest {
     }
 
     @Test
+    void oneSlowAnswerOfAStorageHoldsUpNoStartButASecondOneDoes() {
+        Stream.generate(() -> rig.vm(H1)).limit(3).forEach(vm -> assertThat(rig.asks(1)).hasSize(1));
+        rig.latencyMs = 3_000;
+        assertThat(rig.run(2)).isEmpty();
+        rig.latencyMs = 1;
+        assertThat(rig.run(2)).isEmpty();
+
+        rig.latencyMs = 3_000;
+        assertThat(rig.run(1)).filteredOn(RecoveryCommand.CancelRequest.class::isInstance).hasSize(3);
+    }
+
+    @Test
     void theTimeInTheQueueDoesNotCountForTheAlert() {
         rig.capacities.remove(H1);
         VmEntry vm = rig.vm(H1);

@@ -5,6 +5,7 @@ import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.core.step.HostCommand.LastRun;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -75,7 +76,7 @@ final class Scans {
     /** Why this host can take no VM; empty if it can. */
     String trouble() {
         return failure.isEmpty() && (scannedFromNs == Long.MIN_VALUE || isSilent())
-                ? "gets no answer from libvirt"
+                ? RecoveryCalls.Capacity.NO_ANSWER
                 : failure;
     }
 
