@@ -43,6 +43,7 @@ class ActionNamesTest {
             "PowerSwitched",
             "DefinitionScanned",
             "RowsLand",
+            "TombstonesDropped",
             "TicketExpires",
             "KeeperChecked",
             "KeeperFed",

@@ -36,6 +36,7 @@ class ModelTest {
                 "ReportOneVm",
                 "InventoryTwoHosts",
                 "LineageTwoHosts",
+                "ForgetTwoHosts",
                 "StoragesSwapped",
                 "BeatAgeOneReader",
                 "OffPeersThreeHosts",
@@ -159,7 +160,14 @@ class ModelTest {
                 arguments("LineageTwoHosts", Set.of("EditsAreMarked"), "NoOutdatedStart"),
                 arguments("LineageTwoHosts", Set.of("SettledStamp"), "NoOutdatedStart"),
                 arguments("LineageTwoHosts", Set.of("OwnBeat"), "NoOutdatedStart"),
-                arguments("LineageTwoHosts", Set.of("BehindPublishesNothing"), "NobodyOverrules"));
+                arguments("LineageTwoHosts", Set.of("BehindPublishesNothing"), "NobodyOverrules"),
+                arguments("ForgetTwoHosts", Set.of("ForgottenRowsEnd"), "NoVmReturns"),
+                arguments("ForgetTwoHosts", Set.of("UnlistedVmEnds"), "NoVmReturns"),
+                arguments("ForgetTwoHosts", Set.of("LaterLifeReplaces"), "NoVmReturns"),
+                arguments("ForgetTwoHosts", Set.of("TombstoneStopsDefinition"), "NoVmReturns"),
+                arguments("ForgetTwoHosts", Set.of("DefinitionKeepsTombstone"), "NoVmReturns"),
+                arguments("ForgetTwoHosts", Set.of("NewLife"), "NoVmIsLost"),
+                arguments("ForgetTwoHosts", Set.of("OnlyWhatItHad"), "NoVmIsLost"));
     }
 
     static Stream<Arguments> rulesThatTakeLonger() {
