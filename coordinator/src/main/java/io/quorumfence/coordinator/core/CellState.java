@@ -9,13 +9,15 @@ import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One cell as the coordinator knows it.
@@ -35,8 +37,8 @@ public record CellState(
         long judgedNs,
         Map<Long, Start> starts) {
 
-    /** Beyond this many the memory starts anew; it only tells the rungs reborn and host-says apart. */
-    private static final int KNOWN_MAX = 100_000;
+    /** How many VMs are remembered that no host lists. The memory only tells the rungs reborn and host-says apart. */
+    private static final int UNLISTED_MAX = 2_000;
 
     public CellState {
         agents = Collections.unmodifiableMap(agents);
@@ -91,8 +93,21 @@ public record CellState(
         if (nothingNew) {
             return lastKnown;
         }
-        Map<VmId, Sighting> next = new HashMap<>(lastKnown.size() < KNOWN_MAX ? lastKnown : Map.of());
-        status.own().vms().forEach(own -> next.put(own.vm(), sighting(status, own)));
+        Map<VmId, Sighting> next = new LinkedHashMap<>(lastKnown);
+        status.own().vms().forEach(own -> {
+            next.remove(own.vm());
+            next.put(own.vm(), sighting(status, own));
+        });
+        if (next.size() > UNLISTED_MAX) {
+            Set<VmId> unlisted = new LinkedHashSet<>(next.keySet());
+            Stream.concat(
+                            Stream.of(status),
+                            agents.values().stream()
+                                    .flatMap(agent -> Stream.ofNullable(agent.lastAnswer()))
+                                    .map(Answered::status))
+                    .forEach(last -> last.own().vms().forEach(own -> unlisted.remove(own.vm())));
+            unlisted.stream().limit(Math.max(0, unlisted.size() - UNLISTED_MAX)).forEach(next::remove);
+        }
         return next;
     }
 

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.recovery;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.agents.HttpAgentCalls;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.core.AgentReport;
@@ -32,13 +33,16 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +69,7 @@ public final class RecoveryLoop implements GateListener {
     private final Planner planner;
     private final RecoveryMetrics metrics;
     private final Map<HostId, Long> limitDueNs = new HashMap<>();
+    private final Set<HostId> silent = new HashSet<>();
     private List<VmOutlook> outlooks = List.of();
     private Risks risks = Risks.NONE;
     private Map<VmId, String> logged = Map.of();
@@ -182,15 +187,23 @@ public final class RecoveryLoop implements GateListener {
         if (planner.catalog().vm(latest.vm()).flatMap(planner::hold).isEmpty()) {
             return Future.succeededFuture(latest);
         }
-        RecoveryCalls.Poll all = new RecoveryCalls.Poll(Cursor.START, planner.alertsFor(host));
-        return call(host, RecoveryCalls.POLL, all, RecoveryCalls.Report.class)
-                .compose(report -> report.feed().changes().vms().stream()
-                        .filter(entry -> entry.vm().equals(latest.vm()))
-                        .filter(entry -> entry.run() == latest.run()
+        return entryOn(host, latest.vm(), Cursor.START)
+                .compose(found -> found.filter(entry -> entry.run() == latest.run()
                                 || (entry.run() < latest.run() && entry.state() != VmEntry.State.STOPPED))
                         .map(entry -> Future.succeededFuture(new RecoveryCalls.Run(entry.vm(), entry.run())))
-                        .findFirst()
                         .orElseGet(() -> Future.failedFuture(NO_DEFINITION)));
+    }
+
+    private Future<Optional<VmEntry>> entryOn(HostId host, VmId vm, Cursor from) {
+        RecoveryCalls.Poll poll = new RecoveryCalls.Poll(from, planner.alertsFor(host));
+        return call(host, RecoveryCalls.POLL, poll, RecoveryCalls.Report.class).compose(report -> {
+            Catalog.Changes page = report.feed().changes();
+            Optional<VmEntry> found =
+                    page.vms().stream().filter(entry -> entry.vm().equals(vm)).findFirst();
+            return found.isEmpty() && page.isPartial()
+                    ? entryOn(host, vm, report.feed().next())
+                    : Future.succeededFuture(found);
+        });
     }
 
     /** An agent also confirms an edit that it ignores because it knows another run. */
@@ -260,6 +273,7 @@ public final class RecoveryLoop implements GateListener {
                     if (gate.isStopped()) {
                         return;
                     }
+                    logPoll(host, report.cause());
                     if (report.failed()) {
                         vertx.setTimer(TICK_MS, id -> poll(host, cursor));
                         return;
@@ -271,9 +285,17 @@ public final class RecoveryLoop implements GateListener {
                         stepSoon();
                     }
                     vertx.setTimer(
-                            POLL_PAUSE_MS,
+                            report.result().feed().changes().isPartial() ? 1 : POLL_PAUSE_MS,
                             id -> poll(host, report.result().feed().next()));
                 });
+    }
+
+    private void logPoll(HostId host, @Nullable Throwable failure) {
+        if (failure != null && silent.add(host)) {
+            LOG.warn("recovery gets no report from the agent of {}: {}", host, Causes.of(failure));
+        } else if (failure == null && silent.remove(host)) {
+            LOG.info("recovery gets reports from the agent of {} again", host);
+        }
     }
 
     /** The host must not offer its peers room that the planner would not use. Repeated, because a call may fail. */

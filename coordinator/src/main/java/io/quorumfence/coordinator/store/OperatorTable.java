@@ -7,6 +7,8 @@ import java.util.List;
 
 /** Operators' words in the history. An older coordinator on the same file does not look at them. */
 final class OperatorTable {
+    private static final int ROWS_KEPT = 100_000;
+
     private OperatorTable() {}
 
     static void create(Connection db) throws SQLException {
@@ -31,6 +33,7 @@ final class OperatorTable {
                 entry.why(),
                 entry.result(),
                 entry.detail());
+        Sql.change(db, "DELETE FROM operators WHERE seq <= last_insert_rowid() - ?", ROWS_KEPT);
     }
 
     static List<JsonObject> latest(Connection db, int limit) throws SQLException {

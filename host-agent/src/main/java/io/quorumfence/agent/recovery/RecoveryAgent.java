@@ -155,7 +155,8 @@ public final class RecoveryAgent {
                     migrator.inherit());
         });
         runner.run(HostCommand.Stops.class, threads, it -> ReplicaFiles.write(stops, it));
-        runner.serve(HostCommand.LoadCatalog.class, threads, any -> ReplicaFiles.loadCatalog(spec.catalog()));
+        runner.serve(HostCommand.ListCatalog.class, threads, any -> ReplicaFiles.listCatalog(spec.catalog()));
+        runner.serve(HostCommand.LoadCatalog.class, threads, it -> ReplicaFiles.loadCatalog(spec.catalog(), it));
         runner.run(HostCommand.SaveCatalog.class, threads, it -> ReplicaFiles.saveCatalog(spec.catalog(), it));
         runner.run(HostCommand.LearnNames.class, RecoveryRunner.AT_ONCE, it -> it.entries()
                 .forEach(entry -> names.accept(entry.vm(), entry.profile().name())));

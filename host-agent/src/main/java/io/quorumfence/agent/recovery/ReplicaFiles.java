@@ -15,8 +15,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,24 +55,41 @@ final class ReplicaFiles {
         }
     }
 
-    /** As {@link HostCommand.LoadCatalog} asks. */
-    static Map<String, Optional<Record>> loadCatalog(Path directory) throws IOException {
-        Map<String, Optional<Record>> all = new LinkedHashMap<>();
-        try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(DurableFiles.privateDirectory(directory), "*.json")) {
+    /** As {@link HostCommand.ListCatalog} asks. */
+    static List<String> listCatalog(Path directory) throws IOException {
+        Map<String, Long> sizes = new TreeMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(
+                DurableFiles.privateDirectory(directory), "{*.json," + CatalogFiles.COPIES + "}")) {
             files.forEach(file ->
-                    all.put(String.valueOf(file.getFileName()), load(file, Bundle.class).map(Record.class::cast)));
+                    sizes.put(String.valueOf(file.getFileName()), file.toFile().length()));
         } catch (IOException | DirectoryIteratorException e) {
             throw new IOException(directory + ": " + Causes.of(e), e);
         }
-        load(directory.resolve(CatalogFiles.COPIES), CatalogFiles.Copies.class)
-                .ifPresent(copies -> all.put(CatalogFiles.COPIES, Optional.of(copies)));
+        return sizes.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    static Map<String, Optional<Record>> loadCatalog(Path directory, HostCommand.LoadCatalog asked) {
+        Map<String, Optional<Record>> all = new LinkedHashMap<>();
+        for (String name : asked.names()) {
+            Class<? extends Record> type = name.equals(CatalogFiles.COPIES) ? CatalogFiles.Copies.class : Bundle.class;
+            all.put(name, load(directory.resolve(name), type).map(Record.class::cast));
+        }
         return all;
     }
 
     static void saveCatalog(Path directory, HostCommand.SaveCatalog changes) throws IOException {
         for (Map.Entry<String, Record> file : changes.files().entrySet()) {
             write(directory.resolve(file.getKey()), file.getValue());
+        }
+        for (String name : changes.obsolete()) {
+            try {
+                Files.deleteIfExists(directory.resolve(name));
+            } catch (IOException e) {
+                throw new IOException(directory.resolve(name) + ": " + Causes.of(e), e);
+            }
         }
     }
 }

@@ -12,6 +12,7 @@ import io.quorumfence.model.recovery.Catalog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.function.Function;
 final class Replica {
 
     final Map<VmId, String> names = new HashMap<>();
+    final List<String> written = new ArrayList<>();
     private final RecoveryCore core;
     private final HostRecovery recovery;
     private final Path directory;
@@ -73,13 +75,17 @@ final class Replica {
             return Optional.of(true);
         } else if (command instanceof HostCommand.Inherit) {
             return Optional.of(new HostCommand.Inherited(HostCommand.Stops.NONE, List.of()));
-        } else if (command instanceof HostCommand.LoadCatalog) {
-            return Optional.of(ReplicaFiles.loadCatalog(directory));
+        } else if (command instanceof HostCommand.ListCatalog) {
+            return Optional.of(ReplicaFiles.listCatalog(directory));
+        } else if (command instanceof HostCommand.LoadCatalog load) {
+            return Optional.of(ReplicaFiles.loadCatalog(directory, load));
         } else if (command instanceof HostCommand.SaveCatalog save) {
             ReplicaFiles.saveCatalog(directory, save);
+            written.addAll(save.files().keySet());
             return Optional.of(HostCommand.Done.DONE);
         } else if (command instanceof HostCommand.LearnNames learn) {
             learn.entries().forEach(entry -> names.put(entry.vm(), entry.profile().name()));
+            return Optional.of(HostCommand.Done.DONE);
         } else if (command instanceof HostCommand.ReportBug report) {
             throw report.bug();
         }

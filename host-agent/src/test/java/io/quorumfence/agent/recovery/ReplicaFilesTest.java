@@ -23,6 +23,7 @@ import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.testkit.Released;
 import io.quorumfence.wire.api.Messages;
+import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -245,6 +247,45 @@ class ReplicaFilesTest {
                 .containsExactly(
                         new Catalog.Policy(VM, 1_700_000_000_000L, new VmPolicy(true, null, List.of(H1, H2), null, 1)));
         assertThat(all.drains()).containsExactly(new Catalog.Drain(H2, 1_700_000_000_001L, true, "root", "new disks"));
+    }
+
+    @Test
+    void loadsTheTombstonesOfAnOlderAgentWithoutWritingThemAndDeletesTheOldest() throws Exception {
+        int count = 1_200;
+        for (int run = 1; run <= count; run++) {
+            VmId vm = new VmId(new UUID(9, run));
+            VmEntry entry = VmEntry.first(vm, new VmEntry.Location(H2, new UUID(0, 2), 1), VmProfile.plain("old", 1))
+                    .ended(VmEntry.State.STOPPED)
+                    .numbered(run, 0);
+            var change = new Catalog.Sync(List.of(new Catalog.Change(vm, run, 0, H2)), List.of(), List.of());
+            Bundle file = new Bundle(List.of(new Bundle.Vm(entry, null)), List.of(), List.of(), change);
+            Files.writeString(directory.resolve("vm-" + vm + ".json"), Json.encode(Messages.toMap(file)));
+        }
+        Replica next = loaded(directory);
+        assertThat(next.written).isEmpty();
+        var reached = new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, count)), List.of());
+        next.run(core -> core.catalog().merge(Bundle.of(reached)));
+
+        scanTwice(next, 0);
+        assertThat(next.all().vms()).as("beside a member of unknown release").hasSize(count);
+        next.run(core -> core.catalog().fed(H2, new Catalog().page(0).changes()));
+        next.run(core -> core.catalog().fed(H2, new Catalog.Changes(List.of(), List.of(), List.of(), reached)));
+        scanTwice(next, 2);
+        assertThat(next.all().vms()).as("beside an agent that was downgraded").hasSize(count);
+
+        next.run(core -> core.catalog().fed(H2, new Catalog().page(0).changes()));
+        scanTwice(next, 4);
+        Replica last = loaded(directory);
+        assertThat(last.all().vms()).hasSize(1_000).allMatch(entry -> entry.run() > count - 1_000);
+        long forgotten = last.call(core -> core.catalog().entries().forgotten(H2));
+        assertThat(forgotten).isEqualTo(count - 1_000);
+    }
+
+    private static void scanTwice(Replica in, int fromMinute) {
+        for (int minute = fromMinute; minute < fromMinute + 2; minute++) {
+            long nowNs = TimeUnit.MINUTES.toNanos(minute);
+            in.run(core -> core.scanned(new Scan(nowNs, CELL, Map.of(), Map.of(), Map.of(), Map.of()), nowNs));
+        }
     }
 
     @Test

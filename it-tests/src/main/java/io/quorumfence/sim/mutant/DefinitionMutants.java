@@ -14,7 +14,15 @@ final class DefinitionMutants {
     private DefinitionMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(catalog(), images(), owners(), storedDefinitions(), lastDefinitions(), stoppedVms(), lineage())
+        return Stream.of(
+                        catalog(),
+                        images(),
+                        owners(),
+                        storedDefinitions(),
+                        lastDefinitions(),
+                        stoppedVms(),
+                        lineage(),
+                        deletions())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -59,6 +67,30 @@ final class DefinitionMutants {
                                 "hold(StoredVm.entry(vm, copy, VmEntry.State.STOPPED))",
                                 "Optional.ofNullable(copy.machine().hold())")
                         .shownBy("stopped-vm-ran-unheard"));
+    }
+
+    private static List<Mutant> deletions() {
+        return List.of(
+                agent("deleted-definition-counts", "DefinitionJudge", ".or(() -> deleted(copy))", "")
+                        .shownBy("deleted-restored-files-go-back"),
+                agent("only-own-undefine-counts", "DefinitionJudge", "isStray || last.host()", "last.host()")
+                        .shownBy("deleted-elsewhere-files-stay"),
+                agent("second-definition-unnoticed", "StoredDefinitions", "catalog.beginLife(vm);", "")
+                        .shownBy("deleted-restored-files-stay"),
+                model("forgotten-rows-are-taken", "Catalog", "hasHadIt && !theirs.isTombstone()", "false")
+                        .shownBy("forgotten-entry-relayed"),
+                model("unlisted-vm-stays", "Catalog", "endUnlisted(kept, theirs.forgotten())", "{}")
+                        .shownBy("forgotten-entry-kept"),
+                agent("beats-omit-forgotten-changes", "HostCatalog", "Math.max(lost, catalog.forgotten(self))", "lost")
+                        .shownBy("forgotten-boots-first"),
+                agent("defined-vm-is-forgotten", "StoredDefinitions", "scan.stored()::containsKey, ", "vm -> false, ")
+                        .shownBy("forgotten-restored"),
+                model("earlier-life-is-merged", "Life", "return isUpTo(other.after);", "return false;")
+                        .shownBy("forgotten-defined-again"),
+                agent("revived-vm-keeps-its-life", "HostCatalog", "isKnown || recordVersion > 0 ?", "!isKnown ?")
+                        .shownBy("tombstone-defined-again"),
+                model("forgets-beyond-its-reach", "Catalog", "Math.min(row.stamp(), upTo)", "upTo")
+                        .shownBy("defined-while-cut-off"));
     }
 
     private static List<Mutant> lineage() {

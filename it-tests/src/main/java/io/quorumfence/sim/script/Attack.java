@@ -112,6 +112,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 InventoryAttacks.all(),
                 LineageAttacks.all(),
                 RestoreAttacks.all(),
+                DeletionAttacks.all(),
                 LastDefinitionAttacks.all());
     }
 

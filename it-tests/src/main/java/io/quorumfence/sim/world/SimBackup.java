@@ -27,19 +27,14 @@ public final class SimBackup {
         files = Map.copyOf(recovery.agent(host).files);
     }
 
-    /** The host must be off. A VM that its owner has deleted since the backup is left out. */
+    /** The host must be off. */
     public void restore(OwnFiles own) {
         SimDomains domains = recovery.domains(host);
         Map<VmId, VmSpec> before = Map.copyOf(domains.stored);
         domains.stored.clear();
         domains.stored.putAll(stored);
-        domains.stored
-                .keySet()
-                .removeIf(vm -> recovery.history
-                        .last(vm, change -> change.kind == VmChange.Kind.UNDEFINE)
-                        .isPresent());
         domains.autostart.clear();
-        autostart.stream().filter(domains.stored::containsKey).forEach(domains.autostart::add);
+        domains.autostart.addAll(autostart);
         before.forEach((vm, spec) -> {
             if (!spec.equals(domains.stored.get(vm))) {
                 domains.wentBack.add(vm);

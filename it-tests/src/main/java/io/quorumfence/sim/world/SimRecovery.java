@@ -192,6 +192,16 @@ public final class SimRecovery {
         agent(host).areFeedsStalled = stalled;
     }
 
+    /** Until the host's agent restarts. */
+    public void keepTombstones(SimHost host, int count) {
+        agent(host).present().orElseThrow().core.catalog().keepTombstones(count);
+    }
+
+    /** Of the host's running agent, for reading only. */
+    public Catalog catalog(SimHost host) {
+        return agent(host).present().orElseThrow().core.catalog().entries();
+    }
+
     SimRecoveryAgent agent(SimHost host) {
         return agents.get(host.index);
     }

@@ -3,6 +3,8 @@ package io.quorumfence.sim.world;
 import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.model.VmId;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -49,13 +51,15 @@ final class SimRecoveryAgent {
                     recovery.stops.saved(host),
                     migrationNotes.values().stream().map(SimMigrations.Note::note).toList());
         });
-        of.answer(HostCommand.LoadCatalog.class, any -> {
-            Map<String, Optional<Record>> all = new TreeMap<>();
-            files.forEach((name, content) -> all.put(name, Optional.of(content)));
+        of.answer(HostCommand.ListCatalog.class, any -> List.copyOf(files.keySet()));
+        of.answer(HostCommand.LoadCatalog.class, load -> {
+            Map<String, Optional<Record>> all = new LinkedHashMap<>();
+            load.names().forEach(name -> all.put(name, Optional.ofNullable(files.get(name))));
             return all;
         });
         of.run(HostCommand.SaveCatalog.class, save -> {
             files.putAll(save.files());
+            save.obsolete().forEach(files::remove);
             recovery.followSoon();
         });
     }

@@ -188,6 +188,10 @@ public enum AlertCode implements Message {
             "Recovery has stopped trying to start a VM and waits for an operator.",
             "Remove the cause that qf explain vm VM shows, then run qf vm retry VM.",
             "recovery-held-recovery-blocked"),
+    RECOVERY_NO_CATALOG(
+            "recovery-no-catalog",
+            "The coordinator gets no VM catalog from the agents, so it restarts no VM.",
+            "Read the coordinator's log, which gives the reason for each agent."),
     RELEASE_AWAITED(
             "release-awaited",
             "The host was fenced and starts no VM until an operator releases it.",
@@ -316,6 +320,7 @@ public enum AlertCode implements Message {
                     LEASE_NEARLY_USED,
                     RECOVERY_BLOCKED,
                     RECOVERY_HELD,
+                    RECOVERY_NO_CATALOG,
                     STORAGE_MAJORITY_LOST,
                     STORM_GUARD,
                     TOO_FEW_HOSTS,

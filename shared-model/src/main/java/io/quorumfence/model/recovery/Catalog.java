@@ -3,25 +3,40 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One replica of the cell's VMs, policies and drained hosts. Replicas that have merged the same changes are equal, in
- * whatever order the changes came. Not thread-safe.
+ * whatever order the changes came, but for the tombstones of deleted VMs, of which each forgets the older ones. Nothing
+ * that a scan, a poll or a plan calls walks the tombstones. Not thread-safe.
  */
 public final class Catalog {
+    /** The most VMs, policies or origins in a {@link #page}, beside the running VMs that the first one adds. */
+    public static final int PAGE_ROWS = 500;
+
+    private static final int FORGOTTEN_AT_ONCE = 25_000;
     private static final Pattern UUID_FORM = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final Table<VmId, VmEntry> vms = new Table<>(VmEntry::vm, VmEntry.ORDER);
@@ -41,6 +56,21 @@ public final class Catalog {
     private final PoliciesInForce inForce = new PoliciesInForce(policies::find);
     private final Table<VmId, StoredVm> stored =
             new Table<>(StoredVm::vm, (StoredVm one, StoredVm other) -> one.merged(other));
+    private final Table<VmId, Life> lives = new Table<>(Life::vm, (Life one, Life other) -> one.merged(other));
+    private final Table<HostId, Progress> forgotten = progress();
+
+    /** Each VM, under the sequence of the last change of its {@link VmRows}. */
+    private final Table<VmId, VmId> touched = new Table<>(vm -> vm, (VmId one, VmId other) -> one);
+
+    private final Set<VmId> living = new TreeSet<>();
+    private final Set<VmId> withCopies = new TreeSet<>();
+    private final Map<VmId, Long> deletedAt = new HashMap<>();
+    private final Set<VmId> oldestDeleted =
+            new TreeSet<>(Comparator.<VmId, Long>comparing(deletedAt::get).thenComparing(vm -> vm));
+    private final Map<HostId, NavigableSet<Change>> changesByHost = new HashMap<>();
+    private final Consumer<VmId> ended;
+    private long forgotAt;
+    private long lookedAt;
     private List<InventoryCalls.Answer> answers = List.of();
     private List<VmEntry> starts = List.of();
     private long sequence;
@@ -49,6 +79,15 @@ public final class Catalog {
     private @Nullable DiskUsers diskUsers;
     private @Nullable Dependencies dependencies;
     private long dependenciesSequence;
+
+    public Catalog() {
+        this(vm -> {});
+    }
+
+    /** @param ended hears of each VM whose rows this replica drops, or turns into a tombstone by itself */
+    public Catalog(Consumer<VmId> ended) {
+        this.ended = ended;
+    }
 
     /**
      * An operator's policy for a VM. Older agents and coordinators pass it on, and edit it, without the fields that
@@ -158,12 +197,21 @@ public final class Catalog {
      * @param reached the replica has all changes of these hosts up to here
      * @param omitted the beats of these hosts spoke of changes up to here without naming their VMs
      * @param spread null from an older agent
+     * @param lives null from an older agent
+     * @param more true in each {@link #page} but the last; else null
      */
     public record Sync(
             List<Change> announced,
             List<Progress> reached,
             List<Progress> omitted,
-            @Nullable List<Spread> spread) {
+            @Nullable List<Spread> spread,
+            @Nullable Lives lives,
+            @Nullable Boolean more) {
+        public Sync(
+                List<Change> announced, List<Progress> reached, List<Progress> omitted, @Nullable List<Spread> spread) {
+            this(announced, reached, omitted, spread, null, null);
+        }
+
         public Sync(List<Change> announced, List<Progress> reached, List<Progress> omitted) {
             this(announced, reached, omitted, null);
         }
@@ -172,6 +220,11 @@ public final class Catalog {
             announced = List.copyOf(announced);
             reached = List.copyOf(reached);
             omitted = List.copyOf(omitted);
+        }
+
+        /** None from an older agent. */
+        public List<Life> begun() {
+            return lives == null ? List.of() : lives.begun();
         }
 
         /** What a host's beat says. */
@@ -185,6 +238,20 @@ public final class Catalog {
                     marks.rerunUpTo() == 0 ? List.of() : List.of(new Spread(host, 0, 0, marks.rerunUpTo())));
         }
     }
+
+    /**
+     * What lets a replica do without tombstones.
+     *
+     * @param begun of the VMs whose rows come with it
+     * @param forgotten the replica has had every life that these hosts began up to here, and may have forgotten some.
+     *     A row also says that its host's agent knows of lives
+     * @param kept all VMs that the replica has; null unless it has forgotten some since the reader last asked
+     */
+    public record Lives(
+            List<Life> begun, List<Progress> forgotten, @Nullable List<Life> kept) {}
+
+    /** Some changes, and the position from which the next ones follow. That is negative while more are waiting. */
+    public record Page(Changes changes, long next) {}
 
     /**
      * Some entries of a catalog.
@@ -210,6 +277,11 @@ public final class Catalog {
                 @Nullable List<VmEntry> starts,
                 @Nullable List<VmOrigin> origins) {
             this(vms, policies, drains, sync, starts, origins, null);
+        }
+
+        /** Whether the reader lacks changes of the sender until it has read further pages. */
+        public boolean isPartial() {
+            return sync != null && Boolean.TRUE.equals(sync.more());
         }
 
         public List<StoredVm> storedVms() {
@@ -250,10 +322,54 @@ public final class Catalog {
                 vms.since(seen),
                 policies.since(seen),
                 drains.since(seen),
-                new Sync(announced.since(seen), reached.since(seen), omitted.since(seen), spread.since(seen)),
+                new Sync(
+                        announced.since(seen),
+                        reached.since(seen),
+                        omitted.since(seen),
+                        spread.since(seen),
+                        new Lives(lives.since(seen), forgotten.since(seen), null),
+                        null),
                 starts,
                 origins.since(seen),
                 new InventoryCalls.Changes(stored.since(seen), answers));
+    }
+
+    /**
+     * The next changes for a reader, each VM with all its rows. Only the last page says how far the reader has come.
+     * The running VMs do not wait for their turn.
+     *
+     * @param position 0, or {@link Page#next}
+     */
+    public Page page(long position) {
+        long seen = Math.abs(position);
+        long end = Math.min(touched.pageEnd(seen), Math.min(policies.pageEnd(seen), origins.pageEnd(seen)));
+        boolean isLast = end == sequence;
+        Set<VmId> ids = new TreeSet<>(touched.between(seen, end));
+        if (position == 0) {
+            wanted().stream().limit(PAGE_ROWS).forEach(entry -> ids.add(entry.vm()));
+        }
+        long told = Math.max(0, position);
+        List<Life> kept = isLast && forgotAt > told
+                ? touched.since(0).stream()
+                        .flatMap(vm -> life(vm).stream())
+                        .toList()
+                : null;
+        Sync sync = new Sync(
+                announced.of(ids),
+                isLast ? reached.since(told) : List.of(),
+                omitted.since(seen),
+                spread.since(seen),
+                new Lives(lives.of(ids), isLast ? forgotten.since(kept == null ? told : 0) : List.of(), kept),
+                isLast ? null : true);
+        Changes changes = new Changes(
+                vms.of(ids),
+                policies.between(seen, end),
+                drains.since(seen),
+                sync,
+                starts,
+                origins.between(seen, end),
+                new InventoryCalls.Changes(stored.of(ids), answers));
+        return new Page(changes, isLast ? end : -end);
     }
 
     /** Tells this replica's readers of its host's starts; refused ones are STOPPED. They are not merged or stored. */
@@ -273,27 +389,306 @@ public final class Catalog {
     }
 
     public void merge(Changes changes) {
-        changes.storedVms().forEach(stored::merge);
-        changes.vms().forEach(this::merge);
-        changes.policies().forEach(policies::merge);
-        changes.drains().forEach(drains::merge);
-        Optional.ofNullable(changes.origins()).ifPresent(all -> all.forEach(origins::merge));
+        Set<VmId> over = admit(changes, false);
+        changes.storedVms().stream().filter(row -> !over.contains(row.vm())).forEach(this::merge);
+        changes.vms().stream().filter(entry -> !over.contains(entry.vm())).forEach(this::merge);
+        mergeSettings(changes, over);
         Optional.ofNullable(changes.sync()).ifPresent(this::merge);
     }
 
+    /** Takes the policies, drains and origins, but not those of the forgotten VMs that {@link #admit} has named. */
+    public void mergeSettings(Changes changes, Set<VmId> over) {
+        Set<VmId> gone = over.stream()
+                .filter(vm -> !knows(vm))
+                .flatMap(vm -> changes.policies().isEmpty() ? Stream.of(vm) : PoliciesInForce.allRowIds(vm).stream())
+                .collect(Collectors.toSet());
+        changes.policies().stream().filter(row -> !gone.contains(row.vm())).forEach(policies::merge);
+        changes.drains().forEach(drains::merge);
+        Stream.ofNullable(changes.origins())
+                .flatMap(List::stream)
+                .filter(row -> !gone.contains(row.vm()))
+                .forEach(this::merge);
+    }
+
+    private void merge(VmOrigin origin) {
+        origins.merge(origin);
+        if (!isDeleted(origin.vm())) {
+            living.add(origin.vm());
+        }
+    }
+
     public void merge(Sync sync) {
-        sync.announced().forEach(announced::merge);
+        sync.announced().stream().filter(change -> !isOver(change)).forEach(this::merge);
         sync.reached().forEach(reached::merge);
         sync.omitted().forEach(omitted::merge);
         Optional.ofNullable(sync.spread()).ifPresent(all -> all.forEach(spread::merge));
+        Lives theirs = sync.lives();
+        if (theirs != null) {
+            Optional.ofNullable(theirs.kept()).ifPresent(kept -> endUnlisted(kept, theirs.forgotten()));
+            theirs.forgotten().forEach(this::forgetUpTo);
+        }
+    }
+
+    private void merge(Change change) {
+        if (announced.lacks(change)) {
+            dropChange(change.vm());
+            announced.merge(change);
+            changesByHost
+                    .computeIfAbsent(
+                            change.by(),
+                            host -> new TreeSet<>(
+                                    Comparator.comparingLong(Change::stamp).thenComparing(Change::vm)))
+                    .add(change);
+            touch(change.vm());
+        }
+    }
+
+    private void dropChange(VmId vm) {
+        announced.find(vm).ifPresent(old -> changesOf(old.by()).remove(old));
+        announced.remove(vm);
+    }
+
+    /** A dead host's last beat goes on naming a VM that is forgotten. */
+    private boolean isOver(Change change) {
+        return knows(change.vm())
+                ? lives.find(change.vm())
+                        .filter(life -> change.stamp() <= life.after())
+                        .isPresent()
+                : change.stamp() <= forgotten(change.by());
+    }
+
+    /**
+     * Takes the lives of the changes. Call it before their other rows are merged.
+     *
+     * @param takesTombstones even those that this replica has forgotten
+     * @return the VMs whose rows must be left out, because they were deleted. Of one that the sender takes for living,
+     *     this replica now has a tombstone, which its readers get
+     */
+    public Set<VmId> admit(Changes changes, boolean takesTombstones) {
+        Set<VmId> over = new HashSet<>();
+        for (VmRows theirs : VmRows.of(changes)) {
+            VmId vm = theirs.vm();
+            Life life = theirs.life().orElseThrow();
+            Life mine = life(vm).orElse(null);
+            boolean hasHadIt = life.isUpTo(forgotten(life.by()))
+                    && (mine == null || (isDeleted(vm) && mine.stamp() < life.stamp()));
+            if ((mine != null && life.precedes(mine)) || (hasHadIt && theirs.isTombstone() && !takesTombstones)) {
+                over.add(vm);
+                continue;
+            }
+            if (mine != null && mine.precedes(life)) {
+                dropRows(vm);
+            }
+            if (hasHadIt && !theirs.isTombstone()) {
+                over.add(vm);
+                end(theirs);
+            } else if (theirs.begun() != null) {
+                merge(life);
+            }
+        }
+        return over;
+    }
+
+    /** The sender has had these VMs, and has them no longer. */
+    private void endUnlisted(List<Life> kept, List<Progress> upTo) {
+        Map<VmId, Long> listed = new HashMap<>();
+        kept.forEach(life -> listed.put(life.vm(), life.stamp()));
+        for (VmId vm : List.copyOf(living)) {
+            life(vm).filter(life -> listed.getOrDefault(vm, 0L) < life.stamp())
+                    .filter(life -> upTo.stream().anyMatch(row -> row.host().equals(life.by()) && life.isUpTo(row.stamp())))
+                    .ifPresent(life -> end(rows(vm)));
+        }
+    }
+
+    private void end(VmRows rows) {
+        if (rows.isEmpty()) {
+            dropRows(rows.vm());
+            return;
+        }
+        VmRows tombstone = rows.ended();
+        merge(tombstone.life().orElseThrow());
+        merge(tombstone.stored());
+        Optional.ofNullable(tombstone.entry()).ifPresent(this::merge);
+        ended.accept(rows.vm());
+    }
+
+    /**
+     * Forgets the oldest tombstones. It waits for no other replica, because one that still has such a VM learns of its
+     * end from the next {@link #page}. A tombstone stays until the second call after its last change.
+     *
+     * @param kept how many stay. Up to a tenth more do, so that it seldom has work
+     * @param isNeeded tombstones that stay however old they are
+     */
+    public void forget(int kept, Predicate<VmId> isNeeded) {
+        int excess = deletedAt.size() > kept + kept / 10 ? deletedAt.size() - kept : 0;
+        List<VmId> old = oldestDeleted.stream()
+                .limit(Math.min(excess, FORGOTTEN_AT_ONCE))
+                .filter(vm -> touched.sequenceOf(vm) <= lookedAt && !isNeeded.test(vm))
+                .filter(vm -> announced.find(vm).stream()
+                                .allMatch(change -> has(change) && change.stamp() <= reached(change.by()))
+                        && life(vm).filter(life -> life.stamp() <= reached(life.by()))
+                                .isPresent())
+                .toList();
+        long upTo = old.stream().mapToLong(vm -> rows(vm).stamp()).max().orElse(0);
+        if (!old.isEmpty()) {
+            reached.since(0).forEach(row -> forgetUpTo(new Progress(row.host(), Math.min(row.stamp(), upTo))));
+            old.forEach(this::drop);
+        }
+        lookedAt = sequence;
+    }
+
+    /** Forgets the tombstones that are as old as one that an agent has forgotten. For a replica that feeds no other. */
+    public void forgetAsOthers() {
+        long upTo = forgottenUpTo();
+        oldestDeleted.stream()
+                .takeWhile(vm -> deletedAt.getOrDefault(vm, 0L) <= upTo)
+                .limit(FORGOTTEN_AT_ONCE)
+                .filter(vm -> life(vm).filter(life -> life.stamp() <= forgotten(life.by()))
+                        .isPresent())
+                .toList()
+                .forEach(this::drop);
+    }
+
+    private void forgetUpTo(Progress row) {
+        boolean isNews = row.stamp() > forgotten(row.host());
+        forgotten.merge(row);
+        forgotAt = isNews ? sequence : forgotAt;
+    }
+
+    private void drop(VmId vm) {
+        dropRows(vm);
+        dropSettings(vm);
+        forgotAt = ++sequence;
+    }
+
+    private void dropRows(VmId vm) {
+        dropChange(vm);
+        List.of(vms, stored, lives, touched).forEach(table -> table.remove(vm));
+        unlist(vm);
+        inForce.forget(vm);
+        if (diskUsers != null) {
+            diskUsers.remove(vm);
+        }
+        ended.accept(vm);
+    }
+
+    private void dropSettings(VmId vm) {
+        origins.remove(vm);
+        if (policies.changedAt > 0) {
+            PoliciesInForce.allRowIds(vm).forEach(policies::remove);
+        }
+    }
+
+    private void unlist(VmId vm) {
+        if (deletedAt.containsKey(vm)) {
+            oldestDeleted.remove(vm);
+            deletedAt.remove(vm);
+        }
+        living.remove(vm);
+        withCopies.remove(vm);
+    }
+
+    private void touch(VmId vm) {
+        touched.put(vm, sequence);
+        unlist(vm);
+        VmRows rows = rows(vm);
+        if (rows.isTombstone()) {
+            deletedAt.put(vm, rows.stamp());
+            oldestDeleted.add(vm);
+        } else {
+            living.add(vm);
+        }
+        if (rows.stored().copies().stream().anyMatch(copy -> copy.presence() != StoredVm.Presence.ENDED)) {
+            withCopies.add(vm);
+        }
+    }
+
+    private VmRows rows(VmId vm) {
+        return new VmRows(
+                vm,
+                vm(vm).orElse(null),
+                stored(vm),
+                announced.find(vm).orElse(null),
+                lives.find(vm).orElse(null));
+    }
+
+    /** A reader may have forgotten the VM's settings with its tombstone, so it gets them again. */
+    public void merge(Life life) {
+        if (lives.lacks(life)) {
+            boolean wasDeleted = isDeleted(life.vm());
+            lives.merge(life);
+            touch(life.vm());
+            if (wasDeleted) {
+                origins.repeat(life.vm());
+                PoliciesInForce.allRowIds(life.vm()).forEach(policies::repeat);
+            }
+        }
+    }
+
+    /** Empty if this replica has nothing of the VM but an announcement. */
+    public Optional<Life> life(VmId vm) {
+        return rows(vm).life();
+    }
+
+    /** The VM's announcement and life, as they go with its other rows. */
+    public Sync syncOf(List<VmId> ids) {
+        return new Sync(announced.of(ids), List.of(), List.of(), null, new Lives(lives.of(ids), List.of(), null), null);
+    }
+
+    /** Whether this replica has the VM, or its tombstone. */
+    public boolean knows(VmId vm) {
+        return vm(vm).isPresent() || stored.find(vm).isPresent() || lives.find(vm).isPresent();
+    }
+
+    /** Whether any row has this id. */
+    public boolean hasRow(VmId id) {
+        return Stream.of(touched, policies, origins).anyMatch(table -> table.find(id).isPresent());
+    }
+
+    /** Whether all that is left of the VM is its tombstone: it does not run, and no host has it. */
+    public boolean isDeleted(VmId vm) {
+        return deletedAt.containsKey(vm);
+    }
+
+    /** The VMs that are not {@link #isDeleted deleted}. Later changes show in the result. */
+    public Set<VmId> living() {
+        return Collections.unmodifiableSet(living);
+    }
+
+    /** See {@link Lives#forgotten}. */
+    public long forgotten(HostId host) {
+        return forgotten.find(host).map(Progress::stamp).orElse(0L);
+    }
+
+    /** No forgotten VM has a later stamp. */
+    public long forgottenUpTo() {
+        return forgotten.since(0).stream().mapToLong(Progress::stamp).max().orElse(0);
+    }
+
+    public void noteWritesLives(HostId host) {
+        forgotten.merge(new Progress(host, 0));
+    }
+
+    /** Whether some replica has seen the host's agent write lives. */
+    public boolean writesLives(HostId host) {
+        return forgotten.find(host).isPresent();
+    }
+
+    /** The latest changes that this host has made, the newest first. */
+    public Collection<Change> latestChanges(HostId by) {
+        return Collections.unmodifiableSet(changesOf(by).descendingSet());
+    }
+
+    private NavigableSet<Change> changesOf(HostId by) {
+        return changesByHost.getOrDefault(by, Collections.emptyNavigableSet());
     }
 
     /** Puts an older entry and its change in place of the VM's present ones. Only for a replica that feeds no other. */
     public void revert(VmEntry entry, Change change) {
         vms.remove(entry.vm());
-        announced.remove(entry.vm());
+        dropChange(entry.vm());
         merge(entry);
-        announced.merge(change);
+        merge(change);
     }
 
     public Optional<Change> latestChange(VmId vm) {
@@ -343,6 +738,11 @@ public final class Catalog {
     /** The stamp up to which every member has had the host's changes. */
     public long settled(HostId host) {
         return spread(host).toAll();
+    }
+
+    /** Whether no other host is known to have had a change of this one. */
+    public boolean isUnheardOf(HostId host) {
+        return spread(host).toSome() == 0 && omitted(host) == 0;
     }
 
     /** A host that never heard of the VM's last change may have restarted the VM without it. */
@@ -397,6 +797,8 @@ public final class Catalog {
         return Stream.of(
                         vm(vm).map(VmEntry::stamp).stream(),
                         announced.find(vm).map(Change::stamp).stream(),
+                        lives.find(vm).map(Life::stamp).stream(),
+                        forgotten.since(0).stream().map(Progress::stamp),
                         omitted.since(0).stream().map(Progress::stamp),
                         unheardReruns().map(Spread::rerunUpTo))
                 .flatMap(Function.identity())
@@ -414,25 +816,38 @@ public final class Catalog {
         long changedAt = Math.max(Math.max(vms.changedAt, stored.changedAt), policies.changedAt);
         if (dependencies == null || dependenciesSequence != changedAt) {
             dependencies = new Dependencies(
-                    vms.since(0),
+                    vms.of(living),
                     this::policy,
                     word -> stoppedNamed(word).stream()
                             .flatMap(vm -> described(vm).stream())
-                            .toList());
+                            .toList(),
+                    this::deletedNamed);
             dependenciesSequence = changedAt;
         }
         return dependencies;
     }
 
+    private List<VmEntry> deletedNamed(String word) {
+        return UUID_FORM.matcher(word).matches()
+                ? vm(new VmId(UUID.fromString(word))).stream().toList()
+                : vms.of(oldestDeleted).stream()
+                        .filter(entry -> entry.profile().name().equals(word))
+                        .toList();
+    }
+
     public void merge(StoredVm vm) {
-        stored.merge(vm);
+        if (stored.merge(vm)) {
+            touch(vm.vm());
+        }
     }
 
     public void merge(VmEntry entry) {
         if (diskUsers != null && lacks(entry)) {
             diskUsers.put(entry);
         }
-        vms.merge(entry);
+        if (vms.merge(entry)) {
+            touch(entry.vm());
+        }
     }
 
     /** Whether merging the entry would change this replica. */
@@ -452,7 +867,7 @@ public final class Catalog {
     /** The VMs of which the host has published a copy that has not ended. */
     public List<VmId> storedOn(HostId host) {
         List<VmId> found = new ArrayList<>();
-        for (StoredVm vm : stored.since(0)) {
+        for (StoredVm vm : stored.of(withCopies)) {
             for (StoredVm.Copy copy : vm.copies()) {
                 if (copy.presence() != StoredVm.Presence.ENDED && copy.host().equals(host)) {
                     found.add(vm.vm());
@@ -464,10 +879,7 @@ public final class Catalog {
 
     /** The VMs that are defined and {@link #isStopped stopped}. It takes time, so no failover may ask. */
     public List<VmId> stopped() {
-        return stored.since(0).stream()
-                .map(StoredVm::vm)
-                .filter(vm -> !latestCopies(vm).isEmpty())
-                .toList();
+        return living.stream().filter(vm -> !latestCopies(vm).isEmpty()).toList();
     }
 
     /** Those of {@link #stopped} that have this UUID, or this name on some host. */
@@ -478,7 +890,7 @@ public final class Catalog {
                     .toList();
         }
         Predicate<StoredVm.Copy> hasName = copy -> copy.profile().name().equals(name);
-        return stored.since(0).stream()
+        return stored.of(living).stream()
                 .filter(vm -> vm.copies().stream().anyMatch(hasName))
                 .map(StoredVm::vm)
                 .filter(vm -> latestCopies(vm).stream().anyMatch(hasName))
@@ -521,7 +933,7 @@ public final class Catalog {
     public List<VmEntry> wanted() {
         if (wantedAt != vms.changedAt) {
             wantedAt = vms.changedAt;
-            wanted = vms.since(0).stream()
+            wanted = vms.of(living).stream()
                     .filter(entry -> entry.state() != VmEntry.State.STOPPED)
                     .toList();
         }
@@ -579,8 +991,9 @@ public final class Catalog {
         return origins.find(entry.vm()).orElseGet(() -> VmOrigin.none(entry));
     }
 
+    /** Of the VMs that are not deleted. */
     public List<VmOrigin> origins() {
-        return origins.since(0);
+        return origins.of(living);
     }
 
     public Optional<Drain> drain(HostId host) {
@@ -598,9 +1011,8 @@ public final class Catalog {
     private record Row<V>(V value, long sequence) {}
 
     private final class Table<K extends Comparable<K>, V> {
-        private final Map<K, Row<V>> rows = new TreeMap<>();
-        /** The planner looks up every VM several times in a step. */
-        private final Map<K, V> index = new HashMap<>();
+        private final NavigableMap<Long, K> bySequence = new TreeMap<>();
+        private final Map<K, Row<V>> rows = new HashMap<>();
 
         private long changedAt;
         private final Function<V, K> key;
@@ -616,7 +1028,18 @@ public final class Catalog {
         }
 
         Optional<V> find(K of) {
-            return Optional.ofNullable(index.get(of));
+            Row<V> row = rows.get(of);
+            return row == null ? Optional.empty() : Optional.of(row.value);
+        }
+
+        List<V> of(Collection<K> ids) {
+            List<V> found = new ArrayList<>();
+            ids.forEach(id -> find(id).ifPresent(found::add));
+            return Collections.unmodifiableList(found);
+        }
+
+        long sequenceOf(K id) {
+            return Objects.requireNonNull(rows.get(id)).sequence;
         }
 
         boolean lacks(V value) {
@@ -625,27 +1048,55 @@ public final class Catalog {
                     .orElse(true);
         }
 
-        void merge(V value) {
-            if (lacks(value)) {
-                V joined = index.merge(key.apply(value), value, join);
-                changedAt = ++sequence;
-                rows.put(key.apply(value), new Row<>(joined, changedAt));
+        boolean merge(V value) {
+            boolean isNews = lacks(value);
+            if (isNews) {
+                put(find(key.apply(value)).map(old -> join.apply(old, value)).orElse(value), ++sequence);
             }
+            return isNews;
+        }
+
+        void repeat(K id) {
+            find(id).ifPresent(value -> put(value, ++sequence));
+        }
+
+        void put(V value, long at) {
+            Row<V> old = rows.put(key.apply(value), new Row<>(value, at));
+            if (old != null) {
+                bySequence.remove(old.sequence);
+            }
+            bySequence.put(at, key.apply(value));
+            changedAt = at;
         }
 
         void remove(K id) {
-            index.remove(id);
-            rows.remove(id);
+            Row<V> old = rows.remove(id);
+            if (old != null) {
+                bySequence.remove(old.sequence);
+                changedAt = ++sequence;
+            }
         }
 
         List<V> since(long seen) {
-            if (changedAt <= seen) {
-                return List.of();
+            return between(seen, sequence);
+        }
+
+        /** By key. */
+        List<V> between(long seen, long end) {
+            return changedAt <= seen || end <= seen
+                    ? List.of()
+                    : of(new TreeSet<>(bySequence.subMap(seen, false, end, true).values()));
+        }
+
+        /** The sequence up to which a page can have all rows of this table. */
+        long pageEnd(long seen) {
+            int count = 0;
+            for (long at : bySequence.tailMap(seen, false).keySet()) {
+                if (++count > PAGE_ROWS) {
+                    return at - 1;
+                }
             }
-            return rows.values().stream()
-                    .filter(row -> row.sequence() > seen)
-                    .map(Row::value)
-                    .toList();
+            return sequence;
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Whose changes each agent has, by that agent's own feed. Not thread-safe. */
 public final class Confirmations {
@@ -47,6 +48,11 @@ public final class Confirmations {
 
     private void found(HostId on, VmId vm, long stamp) {
         lost.computeIfPresent(vm, (id, change) -> change.by().equals(on) && stamp >= change.stamp() ? null : change);
+    }
+
+    /** Forgets the losses of the other VMs. */
+    public void retain(Predicate<VmId> vms) {
+        lost.keySet().removeIf(vms.negate());
     }
 
     /** Whether the change's author no longer has it, as after a restore. It fetches it if another agent has it. */

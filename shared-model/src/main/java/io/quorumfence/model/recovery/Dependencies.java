@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Which VMs each VM starts after, in one state of the catalog. */
 public final class Dependencies {
@@ -22,14 +23,22 @@ public final class Dependencies {
     private final Set<VmId> awaited = new HashSet<>();
 
     private final Function<String, List<VmEntry>> unstarted;
+    private final Function<String, List<VmEntry>> deleted;
 
     Dependencies(List<VmEntry> entries, Function<VmEntry, VmPolicy> policies) {
-        this(entries, policies, word -> List.of());
+        this(entries, policies, word -> List.of(), word -> List.of());
     }
 
-    /** @param unstarted finds the VMs that have never run, by name or UUID */
+    /**
+     * @param unstarted finds the VMs that have never run, by name or UUID
+     * @param deleted finds the tombstones, which are not among the entries
+     */
     Dependencies(
-            List<VmEntry> entries, Function<VmEntry, VmPolicy> policies, Function<String, List<VmEntry>> unstarted) {
+            List<VmEntry> entries,
+            Function<VmEntry, VmPolicy> policies,
+            Function<String, List<VmEntry>> unstarted,
+            Function<String, List<VmEntry>> deleted) {
+        this.deleted = deleted;
         this.unstarted = unstarted;
         for (VmEntry entry : entries) {
             byUuid.put(entry.vm().toString(), entry);
@@ -80,12 +89,20 @@ public final class Dependencies {
         List<VmEntry> all =
                 byName.getOrDefault(exact == null ? word : exact.profile().name(), List.of());
         if (all.isEmpty()) {
-            return unstarted.apply(word);
+            List<VmEntry> found = unstarted.apply(word);
+            return found.isEmpty() ? deleted.apply(word).stream().flatMap(this::orSuccessors).toList() : found;
         }
         List<VmEntry> wanted = all.stream()
                 .filter(entry -> entry.state() != VmEntry.State.STOPPED)
                 .toList();
         return !wanted.isEmpty() ? wanted : exact == null ? all : List.of(exact);
+    }
+
+    private Stream<VmEntry> orSuccessors(VmEntry tombstone) {
+        List<VmEntry> wanted = byName.getOrDefault(tombstone.profile().name(), List.of()).stream()
+                .filter(entry -> entry.state() != VmEntry.State.STOPPED)
+                .toList();
+        return wanted.isEmpty() ? Stream.of(tombstone) : wanted.stream();
     }
 
     /** The name for a UUID, if that name stands for this VM alone; else the word itself. */

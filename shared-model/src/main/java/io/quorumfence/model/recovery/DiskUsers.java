@@ -33,7 +33,8 @@ public final class DiskUsers {
     /** By each disk's name and by each of its ids, and then by use: a base image may have thousands of readers. */
     private final Map<String, Map<Part.Use, Map<VmId, User>>> users = new HashMap<>();
 
-    private final Map<VmId, VmEntry> entries = new TreeMap<>();
+    private final Map<VmId, VmEntry> entries = new HashMap<>();
+    private final Map<VmId, VmEntry> wanted = new TreeMap<>();
     private @Nullable Set<String> needs;
     private @Nullable List<VmEntry> contested;
 
@@ -43,16 +44,11 @@ public final class DiskUsers {
 
     /** Replaces the VM's earlier entry. */
     void put(VmEntry entry) {
-        needs = null;
-        contested = null;
-        Stream.ofNullable(entries.put(entry.vm(), entry))
-                .flatMap(DiskUsers::images)
-                .flatMap(DiskUsers::keys)
-                .forEach(key -> users.computeIfPresent(key, (any, byUse) -> {
-                    byUse.values().forEach(byVm -> byVm.remove(entry.vm()));
-                    byUse.values().removeIf(Map::isEmpty);
-                    return byUse.isEmpty() ? null : byUse;
-                }));
+        remove(entry.vm());
+        entries.put(entry.vm(), entry);
+        if (entry.state() != VmEntry.State.STOPPED) {
+            wanted.put(entry.vm(), entry);
+        }
         images(entry)
                 .forEach(part -> keys(part)
                         .forEach(key -> users.computeIfAbsent(key, any -> new EnumMap<>(Part.Use.class))
@@ -60,11 +56,24 @@ public final class DiskUsers {
                                 .put(entry.vm(), new User(entry, part))));
     }
 
+    void remove(VmId vm) {
+        needs = null;
+        contested = null;
+        wanted.remove(vm);
+        Stream.ofNullable(entries.remove(vm))
+                .flatMap(DiskUsers::images)
+                .flatMap(DiskUsers::keys)
+                .forEach(key -> users.computeIfPresent(key, (any, byUse) -> {
+                    byUse.values().forEach(byVm -> byVm.remove(vm));
+                    byUse.values().removeIf(Map::isEmpty);
+                    return byUse.isEmpty() ? null : byUse;
+                }));
+    }
+
     /** The images of all VMs that their owners have not stopped. Later changes do not show in the result. */
     public Set<String> needs() {
         if (needs == null) {
-            needs = entries.values().stream()
-                    .filter(entry -> entry.state() != VmEntry.State.STOPPED)
+            needs = wanted.values().stream()
                     .flatMap(DiskUsers::images)
                     .map(Part::need)
                     .collect(Collectors.toUnmodifiableSet());
@@ -75,7 +84,7 @@ public final class DiskUsers {
     /** Each pair of running VMs where one writes an image that the other uses, once for each such image. */
     public List<Clash> clashes(Predicate<VmEntry> runs) {
         if (contested == null) {
-            contested = entries.values().stream().filter(this::isContested).toList();
+            contested = wanted.values().stream().filter(this::isContested).toList();
         }
         return contested.stream()
                 .filter(runs)

@@ -82,6 +82,13 @@ public record Machine(
         return copy(host, parts, null, false);
     }
 
+    /** What a tombstone keeps: the names of the disks, by which the host knows the definition if it comes back. */
+    public Machine undefinedOn(HostId host) {
+        List<Part> disks =
+                disks().stream().map(need -> Part.of(need, Part.Use.DISK)).toList();
+        return new Machine(host, "", disks, false, false, null, false, List.of());
+    }
+
     public Machine madeOf(List<Part> others) {
         return copy(home, others, hold, overlaysIgnored);
     }

@@ -83,6 +83,17 @@ final class PoliciesInForce {
         return rows.apply(id).orElse(new Catalog.Policy(id, 0, VmPolicy.UNSET));
     }
 
+    void forget(VmId vm) {
+        joined.remove(vm);
+        rowIds.remove(vm);
+    }
+
+    static List<VmId> allRowIds(VmId vm) {
+        List<VmId> all = new ArrayList<>(rowIds(vm));
+        all.add(vm);
+        return all;
+    }
+
     private static List<VmId> rowIds(VmId vm) {
         return PolicyRow.ALL.stream().map(field -> field.id(vm)).toList();
     }

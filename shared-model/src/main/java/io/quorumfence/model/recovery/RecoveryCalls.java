@@ -41,7 +41,11 @@ public final class RecoveryCalls {
         return requestId.startsWith(REQUEST_PREFIX) && requestId.endsWith(DIRECT_SUFFIX);
     }
 
-    /** How far a reader has followed the catalog of one agent process. */
+    /**
+     * How far a reader has followed the catalog of one agent process.
+     *
+     * @param sequence a {@link Catalog.Page#next}, which readers of every release just send back
+     */
     public record Cursor(String process, long sequence) {
         public static final Cursor START = new Cursor("", 0);
     }

@@ -181,6 +181,7 @@ public final class CellConditions {
         }
         raised.addAll(planned.overdue(view, tracker.all(), catalog, nowMs));
         recovery.flatMap(PlannedVms::ruleAlert).ifPresent(raised::add);
+        recovery.flatMap(PlannedVms::catalogAlert).ifPresent(raised::add);
         stall.next(view, tracker.all(), raised, nowMs);
         List<Alert> alerts = stall.without(raised).stream().filter(isShown).toList();
         Map<HostId, HostCondition> hosts = hosts(view, recovery, vms.values(), alerts);

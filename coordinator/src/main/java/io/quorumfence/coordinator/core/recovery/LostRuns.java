@@ -6,6 +6,7 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -30,6 +31,11 @@ final class LostRuns {
                 .flatMap(sync -> sync.announced().stream())
                 .filter(change -> isOfAnother.test(change.vm()))
                 .forEach(change -> changes.put(change.vm(), change));
+    }
+
+    void retain(Set<VmId> living) {
+        entries.keySet().retainAll(living);
+        changes.keySet().retainAll(living);
     }
 
     void forget(Catalog catalog, CellFacts facts, Holds holds) {

@@ -16,9 +16,11 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -30,6 +32,8 @@ import java.util.function.Supplier;
  */
 public final class Planner {
     private static final long CATALOG_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long BLIND_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long FORGET_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final RecoverySettings settings;
     private final Catalog catalog = new Catalog();
@@ -50,12 +54,19 @@ public final class Planner {
     private final RecoveryAlerts summary = new RecoveryAlerts();
     private final Map<HostId, HostFindings> reports = new TreeMap<>();
     private final Map<HostId, Long> unheardSinceNs = new HashMap<>();
+
+    /** Recovery waits for the pages of the others as long as they come. */
+    private final Set<HostId> readWhole = new HashSet<>();
+
     private final Map<HostId, Catalog.Drain> ownDrains = new HashMap<>();
     private List<VmOutlook> outlooks = List.of();
     private List<RecoveryCalls.Notice> alerts = List.of();
     private RecentEvents recent = RecentEvents.NONE;
     private Inputs.Stamp rested = Inputs.Stamp.NONE;
     private boolean isCurrent;
+    private boolean lacksCatalog;
+    private long blindSinceNs = Long.MAX_VALUE;
+    private long forgetNs = Long.MIN_VALUE;
 
     /**
      * @param process makes the request ids of this planner unique
@@ -71,18 +82,25 @@ public final class Planner {
         catalog.merge(report.feed().changes());
         report.feed().changes().vms().forEach(this::mergeBehindEnd);
         lostRuns.reported(host, report.feed().changes(), catalog);
-        reports.put(host, new HostFindings(host, report, nowNs));
         stops.reported(host, report.stops(), nowNs);
         String process = report.feed().next().process();
         if (!process.equals(processes.put(host, process))) {
             confirmations.restarted(host, catalog.latestChanges());
+            reports.remove(host);
+        }
+        // Until its last page, an agent's catalog may yet say that a VM was stopped.
+        if (reports.containsKey(host) || !report.feed().changes().isPartial()) {
+            reports.put(host, new HostFindings(host, report, nowNs));
+            readWhole.add(host);
         }
         confirmations.note(host, report.feed().changes());
         requests.reported(host, report.feed().changes());
         report.feed().changes().drains().stream()
                 .filter(drain -> drain.host().equals(host))
                 .forEach(drain -> ownDrains.put(host, drain));
-        unheardSinceNs.remove(host);
+        if (reports.containsKey(host) || !readWhole.contains(host)) {
+            unheardSinceNs.remove(host);
+        }
     }
 
     /**
@@ -122,6 +140,9 @@ public final class Planner {
         reports.entrySet()
                 .removeIf(host -> host.getValue().isOld(nowNs) && !recent.busy().contains(host.getKey()));
         isCurrent = known.isPresent() && hasCatalogs(known.get(), nowNs);
+        blindSinceNs = isCurrent || known.isEmpty() ? Long.MAX_VALUE : Math.min(blindSinceNs, nowNs);
+        lacksCatalog = blindSinceNs < nowNs - CATALOG_WAIT_NS - BLIND_NS;
+        forgetDeleted(nowNs);
         if (!isCurrent) {
             return List.of();
         }
@@ -160,6 +181,15 @@ public final class Planner {
         alerts = summary.of(pass, restarts.outOfOrder());
         rested = isAtRest(pass) ? inputs.stamp() : Inputs.Stamp.NONE;
         return pass.commands;
+    }
+
+    private void forgetDeleted(long nowNs) {
+        if (nowNs >= forgetNs) {
+            forgetNs = nowNs + FORGET_NS;
+            catalog.forgetAsOthers();
+            lostRuns.retain(catalog.living());
+            confirmations.retain(catalog::knows);
+        }
     }
 
     /** Whether nothing is under way and no deadline runs, so that the same inputs would give the same step again. */
@@ -279,6 +309,11 @@ public final class Planner {
     /** Whether the latest step knew the record and the catalog. If not, the outlooks are from an earlier one. */
     public boolean isCurrent() {
         return isCurrent;
+    }
+
+    /** Whether agents show the record, and no step has had their catalogs for longer than a restart explains. */
+    public boolean lacksCatalog() {
+        return lacksCatalog;
     }
 
     public List<VmOutlook> outlooks() {

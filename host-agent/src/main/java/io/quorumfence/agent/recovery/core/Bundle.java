@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.core;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmOrigin;
@@ -51,6 +52,37 @@ public record Bundle(
 
     public List<Stored> storedOrNone() {
         return Objects.requireNonNullElse(stored, List.of());
+    }
+
+    /** Whether both have the same rows, apart from those about hosts' progress, whichever release wrote them. */
+    public boolean hasRowsOf(Bundle other) {
+        return content().equals(other.content());
+    }
+
+    private List<List<?>> content() {
+        return List.of(
+                vms,
+                policies,
+                drains,
+                Objects.requireNonNullElse(origins, List.of()),
+                storedOrNone(),
+                sync == null ? List.of() : sync.announced(),
+                sync == null ? List.of() : sync.begun());
+    }
+
+    /** The VMs' rows without their definitions. */
+    Catalog.Changes rows() {
+        List<StoredVm> copies = storedOrNone().stream()
+                .map(one -> new StoredVm(one.vm, List.of(one.copy)))
+                .toList();
+        return new Catalog.Changes(
+                vms.stream().map(Vm::entry).toList(),
+                List.of(),
+                List.of(),
+                sync,
+                null,
+                null,
+                new InventoryCalls.Changes(copies, List.of()));
     }
 
     /** Asks a peer for these VMs. */

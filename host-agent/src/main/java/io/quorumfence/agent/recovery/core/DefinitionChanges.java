@@ -69,6 +69,20 @@ final class DefinitionChanges {
         return hasSeenThisBoot;
     }
 
+    /** Whether no restore lies between the definition that this host last noted, or its absence, and the present one. */
+    boolean isOfThisBoot(VmId vm, @Nullable LocalCopy before) {
+        if (before != null) {
+            return before.bootId().equals(bootId);
+        }
+        return isWatched(vm)
+                || hasSeenThisBoot
+                || catalog.isNewMember()
+                || catalog.entries()
+                        .vm(vm)
+                        .filter(entry -> entry.at().bootId().equals(bootId))
+                        .isPresent();
+    }
+
     void noted(VmId vm) {
         unwatched.remove(vm);
     }

@@ -4,22 +4,28 @@ import io.quorumfence.agent.recovery.core.LocalCopy.Standing;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Says whether a definition in this host's libvirt is the VM's current one. It changes nothing. The hook, the starts by
  * recovery, arrivals, the publication of edits and the removal of old definitions all go by its verdict.
  */
 final class DefinitionJudge {
-    /** Yes, no, or one of three reasons for doubt. */
+    /** Yes, no, or a reason for doubt. */
     enum Finding {
         CURRENT,
         OUTDATED,
+        /** The VM was deleted, and nobody was seen to define it again. */
+        DELETED,
         /** This host lacks a change of the VM. */
         BEHIND,
         /** The catalog has a version from this host, and the definition was not made from that. */
@@ -59,6 +65,7 @@ final class DefinitionJudge {
         }
         return behind(copy.vm(), copy.lineageOrNone().base() != null)
                 .or(() -> outdated(copy).map(why -> new Verdict(Finding.OUTDATED, why)))
+                .or(() -> deleted(copy))
                 .or(() -> unrelated(copy))
                 .or(() -> contested(copy))
                 .orElse(Verdict.CURRENT);
@@ -95,6 +102,52 @@ final class DefinitionJudge {
                 .described(vm)
                 .filter(current -> isPassedOver && writesOtherDisk(copy, current))
                 .map(current -> "the VM uses other disks on " + current.home());
+    }
+
+    /**
+     * A definition that this host remembers from before the deletion has come back with the agent's own files. Any
+     * other is the deleted VM's only if it has that VM's disks.
+     */
+    private Optional<Verdict> deleted(LocalCopy copy) {
+        VmId vm = copy.vm();
+        Catalog entries = catalog.entries();
+        if (!entries.isDeleted(vm)) {
+            return Optional.empty();
+        }
+        boolean isDefinedAgain = entries.vm(vm).filter(copy::isEditOf).isPresent();
+        boolean isOld = copy.lineageOrNone().base() != null
+                || Stream.concat(
+                                entries.stored(vm).copies().stream().map(StoredVm.Copy::machine),
+                                entries.vm(vm).map(VmEntry::machine).stream())
+                        .flatMap(machine -> machine.parts().stream())
+                        .anyMatch(part -> part.use() != Part.Use.SHARED_DISK
+                                && copy.disks().contains(part.need()));
+        return deletion(copy)
+                .filter(stamp -> isOld && !isDefinedAgain)
+                .filter(stamp -> entries.life(vm)
+                        .filter(life -> life.by().equals(self) && life.stamp() > stamp)
+                        .isEmpty())
+                .map(stamp -> new Verdict(
+                        Finding.DELETED,
+                        "the VM was deleted, and its definition has come back on " + self
+                                + ", as after a restore from a backup; undefine it, and define it again if you want it"));
+    }
+
+    /** The stamp of the undefine that counts for this definition. One on another host leaves a known spare alone. */
+    private Optional<Long> deletion(LocalCopy copy) {
+        Optional<VmEntry> entry = catalog.entries().vm(copy.vm());
+        boolean isStray = copy.lineageOrNone().base() == null
+                && copy.basis().isEmpty()
+                && entry.filter(last -> !KeptDefinitions.isTransient(last)).isPresent();
+        return Stream.concat(
+                        catalog.entries().stored(copy.vm()).copies().stream()
+                                .filter(last -> last.presence() == StoredVm.Presence.ENDED && last.run() >= copy.run())
+                                .filter(last -> isStray || last.host().equals(self))
+                                .map(StoredVm.Copy::version),
+                        entry.filter(last -> last.home().equals(self) && KeptDefinitions.isTransient(last))
+                                .map(VmEntry::stamp)
+                                .stream())
+                .max(Comparator.naturalOrder());
     }
 
     private Optional<Verdict> unrelated(LocalCopy copy) {

@@ -10,11 +10,12 @@ import io.quorumfence.model.recovery.Catalog.Change;
 import io.quorumfence.model.recovery.Catalog.Progress;
 import io.quorumfence.model.recovery.Catalog.Sync;
 import io.quorumfence.model.recovery.Confirmations;
+import io.quorumfence.model.recovery.Life;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmOrigin;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +37,12 @@ public final class HostCatalog {
 
     private static final int MARKS_MAX = 16;
     private static final long STOPPED_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long FORGET_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int TOMBSTONES = 1_000;
 
     private final HostId self;
     private final List<HostId> peers;
-    private final Catalog catalog = new Catalog();
+    private final Catalog catalog = new Catalog(this::dropDefinitions);
     private final Confirmations confirmations = new Confirmations();
     private final Map<VmId, Definition> definitions = new HashMap<>();
     /** The last definitions of VMs that have just stopped. They are neither saved nor sent. */
@@ -57,23 +61,33 @@ public final class HostCatalog {
     /** The VMs that this process has changed while it lacked earlier changes of this host. */
     private final Set<VmId> changedSinceLoss = new HashSet<>();
 
+    /** The peers whose latest feed had no lives. Only a tombstone tells them of a deletion. */
+    private final Set<HostId> needTombstones = new HashSet<>();
+
+    private int tombstones = TOMBSTONES;
+    private long forgetNs = Long.MIN_VALUE;
+
     HostCatalog(HostId self, List<HostId> peers) {
         this.self = self;
         this.peers = List.copyOf(peers);
-        copies = new StoredCopies(self, catalog, this::leastStamp, this::announceStored);
+        copies = new StoredCopies(self, catalog, this::leastStamp, this::announceStored, this::noteLife);
     }
 
     StoredCopies copies() {
         return copies;
     }
 
-    /** All about these VMs. A run ends the VM's copies, so a reader must get both at once. */
+    /**
+     * All about these VMs. A run ends the VM's copies, so a reader must get both at once.
+     *
+     * @param sync null for the VMs' own
+     */
     public Bundle bundle(List<VmId> vms, @Nullable Sync sync) {
         return new Bundle(
                 vms.stream().flatMap(vm -> find(vm).stream()).toList(),
                 List.of(),
                 List.of(),
-                sync,
+                sync == null ? catalog.syncOf(vms) : sync,
                 null,
                 vms.stream().flatMap(copies::export).toList());
     }
@@ -108,9 +122,32 @@ public final class HostCatalog {
         stoppedSinceNs.keySet().retainAll(stopped.keySet());
     }
 
+    /** How many deleted VMs this host remembers. The simulator lowers it. */
+    public void keepTombstones(int count) {
+        tombstones = count;
+    }
+
+    /** @param isDefinedHere without its tombstone, such a definition would pass for a new VM */
+    void forgetDeleted(Predicate<VmId> isDefinedHere, long nowNs) {
+        if (nowNs >= forgetNs && needTombstones.isEmpty() && peers.stream().allMatch(catalog::writesLives)) {
+            forgetNs = nowNs + FORGET_NS;
+            catalog.forget(tombstones, isDefinedHere);
+            confirmations.retain(catalog::knows);
+        }
+    }
+
+    private void dropDefinitions(VmId vm) {
+        definitions.remove(vm);
+        stopped.remove(vm);
+        copies.dropAll(vm);
+    }
+
     public void merge(Bundle bundle) {
-        bundle.vms().forEach(vm -> merge(vm.entry(), vm.definition()));
-        bundle.storedOrNone().forEach(copies::merge);
+        Set<VmId> over = catalog.admit(bundle.rows(), true);
+        bundle.vms().stream()
+                .filter(vm -> !over.contains(vm.entry().vm()))
+                .forEach(vm -> merge(vm.entry(), vm.definition()));
+        bundle.storedOrNone().stream().filter(one -> !over.contains(one.vm())).forEach(copies::merge);
         catalog.merge(new Catalog.Changes(
                 List.of(), bundle.policies(), bundle.drains(), bundle.sync(), null, bundle.origins()));
     }
@@ -118,27 +155,41 @@ public final class HostCatalog {
     /** Takes what needs no definition from a peer's feed. Returns the VMs to fetch before {@link #fetched}. */
     public List<VmId> fed(HostId peer, Catalog.Changes changes) {
         confirmations.note(peer, changes);
+        noteRelease(peer, changes.sync());
+        Set<VmId> over = catalog.admit(changes, false);
         // A restored host that had the stop of its own VM without its copy would publish its old definition as that.
         changes.vms().stream()
+                .filter(entry -> !over.contains(entry.vm()))
                 .filter(entry ->
                         entry.state() == VmEntry.State.STOPPED && !entry.home().equals(self))
                 .forEach(entry -> merge(entry, null));
         changes.storedVms()
                 .forEach(row ->
                         Optional.ofNullable(stopped.get(row.vm())).ifPresent(last -> copies.anticipate(row, last)));
-        catalog.merge(
-                new Catalog.Changes(List.of(), changes.policies(), changes.drains(), null, null, changes.origins()));
+        catalog.mergeSettings(changes, over);
         Optional.ofNullable(changes.sync())
                 .ifPresent(sync -> catalog.merge(new Sync(sync.announced(), List.of(), sync.omitted(), sync.spread())));
         return Stream.concat(
                         changes.vms().stream().filter(catalog::lacks).map(VmEntry::vm),
                         changes.storedVms().stream().filter(catalog::lacks).map(StoredVm::vm))
+                .filter(vm -> !over.contains(vm))
                 .distinct()
                 .toList();
     }
 
+    private void noteRelease(HostId peer, @Nullable Sync sync) {
+        if (sync == null || sync.lives() == null) {
+            needTombstones.add(peer);
+        } else {
+            needTombstones.remove(peer);
+            catalog.noteWritesLives(peer);
+        }
+    }
+
     void fetched(HostId peer, Catalog.Changes changes) {
-        fetchedFrom.add(peer);
+        if (!changes.isPartial()) {
+            fetchedFrom.add(peer);
+        }
         fetched(changes);
     }
 
@@ -166,6 +217,11 @@ public final class HostCatalog {
         if (host.equals(self)) {
             marks.newest().forEach(mark -> ownStamp = Math.max(ownStamp, mark.stamp()));
         }
+    }
+
+    /** Whether no host knows of a change from this one, which then has no backup to go back to. */
+    boolean isNewMember() {
+        return catalog.isUnheardOf(self) && !fetchedFrom.isEmpty();
     }
 
     private boolean hasLostChanges() {
@@ -238,14 +294,21 @@ public final class HostCatalog {
         }
         // The next beat replaces the one that has told this host of its loss.
         long lost = hasLostChanges() ? catalog.omitted(self) : 0;
-        long settled = Math.max(Math.max(confirmed, catalog.settled(self)), lost);
+        // No beat names a forgotten change, so a host that lacks one must take itself for behind.
+        long gone = Math.max(lost, catalog.forgotten(self));
+        long settled = Math.max(Math.max(confirmed, catalog.settled(self)), gone);
         if (isPublished()) {
             return new BeatMarks(List.of(), 0, settled);
         }
-        List<Change> open = catalog.latestChanges().stream()
-                .filter(change -> change.by().equals(self) && change.stamp() > confirmed)
-                .sorted(Comparator.comparingLong(Change::stamp).reversed())
-                .toList();
+        List<Change> open = new ArrayList<>();
+        int named = 0;
+        for (Change change : catalog.latestChanges(self)) {
+            if (change.stamp() <= confirmed || named > MARKS_MAX) {
+                break;
+            }
+            open.add(change);
+            named += change.reruns() ? 0 : 1;
+        }
         return new BeatMarks(
                         open.stream()
                                 .filter(change -> !change.reruns())
@@ -272,11 +335,20 @@ public final class HostCatalog {
     }
 
     void recordIsAt(long version) {
+        boolean isFirst = recordVersion == 0 && version > 0;
         recordVersion = Math.max(recordVersion, version);
+        if (isFirst) {
+            catalog.living().stream()
+                    .flatMap(vm -> catalog.life(vm).stream())
+                    .filter(life -> life.stamp() == 0 && life.by().equals(self))
+                    .toList()
+                    .forEach(life -> beginLife(life.vm()));
+        }
     }
 
     /** Publishes the entry as a new run, which also supersedes the changes that this host knows it has missed. */
     void publishRun(VmEntry entry, @Nullable Definition definition) {
+        noteLife(entry.vm(), false);
         publish(entry.numbered(stamp(entry.vm()), 0), definition);
     }
 
@@ -320,6 +392,7 @@ public final class HostCatalog {
 
     /** Publishes the entry within its run, so a host with an old catalog cannot undo a later run. */
     void publishEdit(VmEntry entry, @Nullable Definition definition) {
+        catalog.life(entry.vm()).ifPresent(catalog::merge);
         publish(entry.numbered(entry.run(), stamp(entry.vm())), definition);
     }
 
@@ -354,6 +427,30 @@ public final class HostCatalog {
         long heard =
                 peers.stream().mapToLong(catalog::reached).reduce(Math.max(ownStamp, catalog.reached(self)), Math::max);
         return Math.max(Math.max(heard, catalog.newestStamp(vm)), leastStamp()) + STEP;
+    }
+
+    /**
+     * Call it before a run or a copy is published. The VM keeps its life, so that a change which no other host gets
+     * cannot outlast the VM's deletion.
+     *
+     * @param isNewHere it has come to this host, which the host that deletes it elsewhere may not hear of
+     */
+    private void noteLife(VmId vm, boolean isNewHere) {
+        if (isNewHere || !catalog.knows(vm) || catalog.isDeleted(vm)) {
+            beginLife(vm);
+        } else {
+            catalog.life(vm).ifPresent(catalog::merge);
+        }
+    }
+
+    /** No host has had this life yet, so none takes the VM for one that it has forgotten. */
+    void beginLife(VmId vm) {
+        boolean isKnown = catalog.knows(vm);
+        boolean replaces = !isKnown || (catalog.isDeleted(vm) && catalog.isBehind(vm).isEmpty());
+        long stamp = isKnown || recordVersion > 0 ? Math.max(stamp(vm), copies.stamp(vm)) : 0;
+        catalog.merge(new Life(vm, self, stamp, replaces ? catalog.forgottenUpTo() : 0));
+        ownStamp = Math.max(ownStamp, stamp);
+        advance();
     }
 
     private long leastStamp() {

@@ -50,6 +50,18 @@ final class StoppedVms {
                 removed(vm, copy);
             }
         }
+        // These were undefined before this host could publish their copies.
+        entries.living().stream()
+                .filter(vm -> !scan.stored().containsKey(vm) && entries.isStopped(vm))
+                .flatMap(vm -> entries.vm(vm).stream())
+                .filter(entry -> entry.machine() != null && entry.home().equals(self))
+                .filter(entry -> copies.own(entry.vm()).isEmpty()
+                        && entries.usableCopies(entry.vm()).isEmpty()
+                        && entries.isBehind(entry.vm()).isEmpty()
+                        && !scan.active().containsKey(entry.vm())
+                        && !jobs.hasOvertaken(entry.vm(), scan))
+                .toList()
+                .forEach(entry -> copies.end(entry, List.of()));
     }
 
     /** Only a definition that was there in this boot is known to be undefined. A new installation deletes no VM. */

@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Life;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.StoredVm.Copy;
@@ -16,7 +17,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -27,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The stopped VMs in one host's catalog, with their definitions. It numbers the copies that this host writes. */
 final class StoredCopies {
-    private record Key(VmId vm, HostId host) {}
-
     /** What a copy says, without its numbers. The machine's home is the copy's host. */
     record Content(
             Presence presence,
@@ -40,13 +41,21 @@ final class StoredCopies {
     private final Catalog catalog;
     private final LongSupplier leastStamp;
     private final ToLongFunction<VmId> announcement;
-    private final Map<Key, Definition> definitions = new HashMap<>();
+    private final BiConsumer<VmId, Boolean> life;
+    private final Map<VmId, Map<HostId, Definition>> definitions = new HashMap<>();
 
     /**
      * @param leastStamp exceeds the numbers from before this host last joined, which it may have forgotten
      * @param announcement names a change of the VM in this host's beats, and returns its stamp
+     * @param life hears of a VM before it gets a copy, and whether its owner has brought it to this host
      */
-    StoredCopies(HostId self, Catalog catalog, LongSupplier leastStamp, ToLongFunction<VmId> announcement) {
+    StoredCopies(
+            HostId self,
+            Catalog catalog,
+            LongSupplier leastStamp,
+            ToLongFunction<VmId> announcement,
+            BiConsumer<VmId, Boolean> life) {
+        this.life = life;
         this.announcement = announcement;
         this.self = self;
         this.catalog = catalog;
@@ -64,7 +73,7 @@ final class StoredCopies {
     }
 
     Optional<Definition> definition(VmId vm, Copy copy) {
-        return Optional.ofNullable(definitions.get(new Key(vm, copy.host())));
+        return Optional.ofNullable(definitions.getOrDefault(vm, Map.of()).get(copy.host()));
     }
 
     /** Whether an operator has moved the VM on from this host's definition, which still has this digest. */
@@ -99,7 +108,9 @@ final class StoredCopies {
         StoredVm row = new StoredVm(one.vm(), List.of(one.copy()));
         if (catalog.lacks(row)) {
             catalog.merge(row);
-            definitions.compute(new Key(one.vm(), one.copy().host()), (key, old) -> one.definition());
+            definitions
+                    .computeIfAbsent(one.vm(), vm -> new HashMap<>())
+                    .compute(one.copy().host(), (host, old) -> one.definition());
             dropObsolete(one.vm());
         }
     }
@@ -142,13 +153,26 @@ final class StoredCopies {
     /** Definitions hold secrets, so none stays that can no longer be started. */
     void dropObsolete(VmId vm) {
         StoredVm stored = catalog.stored(vm);
-        stored.copies().stream()
-                .filter(copy -> copy.run() < catalog.lastRun(vm) || stored.mustGo(copy))
-                .forEach(copy -> definitions.remove(new Key(vm, copy.host())));
+        definitions.computeIfPresent(vm, (id, byHost) -> {
+            stored.copies().stream()
+                    .filter(copy -> copy.run() < catalog.lastRun(vm) || stored.mustGo(copy))
+                    .forEach(copy -> byHost.remove(copy.host()));
+            return byHost.isEmpty() ? null : byHost;
+        });
+    }
+
+    void dropAll(VmId vm) {
+        definitions.remove(vm);
     }
 
     /** Publishes a new version. */
     void replace(VmId vm, long run, Content content, List<Superseded> older) {
+        if (content.presence != Presence.ENDED) {
+            boolean ranHere = catalog.vm(vm)
+                    .filter(entry -> entry.home().equals(content.machine.home()))
+                    .isPresent();
+            life.accept(vm, !ranHere && usable(vm).isEmpty());
+        }
         List<Superseded> all = new ArrayList<>();
         catalog.stored(vm).on(content.machine.home()).ifPresent(before -> all.addAll(before.supersedes()));
         for (Superseded next : older) {
@@ -185,9 +209,13 @@ final class StoredCopies {
 
     /** Publishes that this host has no stopped VM where the given copy had one. */
     void end(VmId vm, Copy last, List<Superseded> older) {
-        Machine nothing = new Machine(self, "", List.of(), false, false, null, false, List.of());
+        end(StoredVm.entry(vm, last, VmEntry.State.STOPPED), older);
+    }
+
+    void end(VmEntry last, List<Superseded> older) {
         VmProfile name = VmProfile.plain(last.profile().name(), 0);
-        replace(vm, last.run(), new Content(Presence.ENDED, name, nothing, null), older);
+        Machine nothing = Objects.requireNonNull(last.machine()).undefinedOn(self);
+        replace(last.vm(), last.run(), new Content(Presence.ENDED, name, nothing, null), older);
     }
 
     /** The other hosts' copies that must go when this host takes the VM. Equal spare definitions stay. */
@@ -209,9 +237,11 @@ final class StoredCopies {
                 .toList();
     }
 
-    private long stamp(VmId vm) {
-        return catalog.stored(vm).copies().stream().mapToLong(Copy::revision).reduce(leastStamp.getAsLong(), Math::max)
-                + 1;
+    long stamp(VmId vm) {
+        long least = Math.max(
+                Math.max(leastStamp.getAsLong(), catalog.forgottenUpTo()),
+                catalog.life(vm).map(Life::stamp).orElse(0L));
+        return catalog.stored(vm).copies().stream().mapToLong(Copy::revision).reduce(least, Math::max) + 1;
     }
 
     private static Copy copy(long run, long version, long revision, Content content, List<Superseded> older) {

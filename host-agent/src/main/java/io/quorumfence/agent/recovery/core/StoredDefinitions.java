@@ -16,6 +16,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.State;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,12 +36,13 @@ final class StoredDefinitions {
     /** An operator has stored this definition with {@code qf}. No scan would notice one that is unchanged. */
     private record Choice(String digest, long atNs) {}
 
-    /** What a scan's work on a stopped VM depends on. */
+    /** What a scan's work on a definition depends on. */
     private record Inputs(Stored stored, @Nullable LocalCopy copy, Optional<VmEntry> entry, StoredVm row) {}
 
     /** The inputs with which a scan last found nothing to do. A host may have a thousand stopped VMs. */
     private final Map<VmId, Inputs> atRest = new HashMap<>();
 
+    private final Set<VmId> reportedDeleted = new HashSet<>();
     private final Map<VmId, Choice> choices = new TreeMap<>();
     private final HostId self;
     private final UUID bootId;
@@ -183,6 +185,7 @@ final class StoredDefinitions {
         choices.keySet().removeIf(scan.active()::containsKey);
         changes.scanBegins(scan);
         atRest.keySet().retainAll(scan.stored().keySet());
+        reportedDeleted.retainAll(scan.stored().keySet());
         List<LocalCopy> before = all();
         for (LocalCopy copy : before) {
             VmId vm = copy.vm();
@@ -212,17 +215,7 @@ final class StoredDefinitions {
             if (!scan.active().containsKey(vm)) {
                 inactive(scan, vm, stored, ends.get(vm), out);
             } else if (scan.active().get(vm).settled()) {
-                long run = catalog.entries().vm(vm).map(VmEntry::run).orElse(0L);
-                LocalCopy.Upkeep upkeep = KeptDefinitions.whileRunning(
-                        stored,
-                        catalog.entries()
-                                .vm(vm)
-                                .map(VmEntry::machine)
-                                .filter(machine -> machine.stored().equals(stored.digest()))
-                                .orElse(null));
-                Lineage lineage = changes.lineage(vm, copies.get(vm), stored, true, true);
-                note(new LocalCopy(
-                        vm, stored.digest(), stored.disks(), Standing.RUNNING, run, "", bootId, upkeep, lineage));
+                running(vm, stored);
             }
         });
         arrivals.scan(scan, jobs, out);
@@ -230,6 +223,33 @@ final class StoredDefinitions {
             revision++;
         }
         hasPast = true;
+        catalog.forgetDeleted(scan.stored()::containsKey, scan.begunNs());
+    }
+
+    /** Most scans find a running VM as the last one did. */
+    private void running(VmId vm, Stored stored) {
+        LocalCopy before = copies.get(vm);
+        Inputs inputs = new Inputs(
+                stored, before, catalog.entries().vm(vm), catalog.entries().stored(vm));
+        if (before != null && before.runsIn(bootId) && changes.isWatched(vm) && inputs.equals(atRest.get(vm))) {
+            return;
+        }
+        LocalCopy.Upkeep upkeep = KeptDefinitions.whileRunning(
+                stored,
+                inputs.entry
+                        .map(VmEntry::machine)
+                        .filter(machine -> machine.stored().equals(stored.digest()))
+                        .orElse(null));
+        Lineage lineage = changes.lineage(vm, before, stored, true, true);
+        long run = catalog.entries().lastRun(vm);
+        LocalCopy copy =
+                new LocalCopy(vm, stored.digest(), stored.disks(), Standing.RUNNING, run, "", bootId, upkeep, lineage);
+        if (copy.equals(before) && !catalog.entries().isStopped(vm)) {
+            atRest.put(vm, inputs);
+            changes.noted(vm);
+        } else {
+            note(copy);
+        }
     }
 
     private void inactive(Scan scan, VmId vm, Stored stored, @Nullable State end, List<HostAction> out) {
@@ -237,10 +257,15 @@ final class StoredDefinitions {
         boolean isChosen = isChosen(vm, scan);
         Inputs inputs = new Inputs(
                 stored, before, catalog.entries().vm(vm), catalog.entries().stored(vm));
-        if (!isChosen && end == null && changes.isWatched(vm) && inputs.equals(atRest.get(vm))) {
+        boolean isAtRest = catalog.entries().isStopped(vm) && inputs.equals(atRest.get(vm));
+        if (!isChosen && end == null && changes.isWatched(vm) && isAtRest) {
             return;
         }
         boolean isChanged = before == null ? hasPast : !before.digest().equals(stored.digest());
+        boolean isWritten = before == null || isChanged || before.runsIn(bootId);
+        if (catalog.entries().isDeleted(vm) && (isChosen || (isWritten && changes.isOfThisBoot(vm, before)))) {
+            catalog.beginLife(vm);
+        }
         Origin origin = isChanged && !isChosen ? changes.origin(vm, before, stored, partsOf(vm, scan)) : Origin.UNKNOWN;
         if (origin == Origin.UNREAD && (catalog.entries().isStopped(vm) || acts.isDown(vm, scan.cell()))) {
             return; // The copy stays as it was, so no start passes over the change, and the next scan tries again.
@@ -248,26 +273,37 @@ final class StoredDefinitions {
         boolean isEdited = isChosen || (origin == Origin.EDIT && !KeptDefinitions.isUpdate(before, stored));
         Lineage lineage = changes.lineage(vm, before, stored, origin == Origin.EDIT, isChosen);
         LocalCopy copy = inactiveCopy(vm, stored, end, isEdited, lineage);
-        if (isChosen || isCurrent(copy)) {
-            if (!(before != null && judge.isLeftOver(before)) && !acts.takeEdit(scan, vm, stored, isEdited, out)) {
+        Verdict verdict = judge.of(copy);
+        if ((isChosen || verdict.is(Finding.CURRENT)) && !(before != null && judge.isLeftOver(before))) {
+            long sequence = catalog.entries().sequence();
+            if (!acts.takeEdit(scan, vm, stored, isEdited, out)) {
                 return;
             }
-            copy = inactiveCopy(vm, stored, end, isEdited, lineage); // The edit may have made this host the VM's home.
+            if (catalog.entries().sequence() != sequence) { // The edit may have made this host the VM's home.
+                copy = inactiveCopy(vm, stored, end, isEdited, lineage);
+                verdict = judge.of(copy);
+            }
         }
         if (isChosen && !catalog.entries().isStopped(vm)) {
             choices.remove(vm);
         }
         note(copy);
-        Verdict verdict = judge.of(copy);
         if (verdict.is(Finding.CURRENT)
                 && copy.equals(before)
                 && catalog.entries().isStopped(vm)) {
             atRest.put(vm, inputs);
         }
-        if (scan.cell().ignores(vm) || (isChosen && catalog.entries().isStopped(vm))) {
-            return;
+        if (!scan.cell().ignores(vm) && !(isChosen && catalog.entries().isStopped(vm))) {
+            actOn(verdict, copy, stored, scan, out);
         }
-        if (verdict.is(Finding.UNRELATED) && !lineage.reported()) {
+    }
+
+    private void actOn(Verdict verdict, LocalCopy copy, Stored stored, Scan scan, List<HostAction> out) {
+        VmId vm = copy.vm();
+        Lineage lineage = copy.lineageOrNone();
+        if (verdict.is(Finding.DELETED) && reportedDeleted.add(vm)) {
+            out.add(new HostAction.Note("VM " + stored.name() + " is left out of the catalog: " + verdict.why()));
+        } else if (verdict.is(Finding.UNRELATED) && !lineage.reported()) {
             // Only once, or the doubt would be back before a start that an operator has forced.
             acts.doubt(vm, stored.name(), verdict.why(), out);
             note(copy.with(new Lineage(lineage.base(), lineage.earlier(), true)));
@@ -358,6 +394,7 @@ final class StoredDefinitions {
         return switch (verdict.finding()) {
             case CURRENT -> Optional.empty();
             case OUTDATED -> Optional.of("the definition on " + self + " is out of date: " + verdict.why());
+            case DELETED -> Optional.of(verdict.why());
             case BEHIND -> Optional.of(verdict.why() + "; see qf recovery");
             case UNRELATED, CONTESTED ->
                 Optional.of(verdict.why() + "; qf explain vm " + vm + " names the command that chooses one");
@@ -382,6 +419,10 @@ final class StoredDefinitions {
                 false);
         List<String> known = new ArrayList<>(before == null ? List.of() : before.disks());
         catalog.entries().described(vm).map(VmEntry::machine).ifPresent(current -> known.addAll(current.disks()));
+        if (catalog.entries().isDeleted(vm) && before == null) {
+            return Optional.of(inactiveCopy(vm, stored, null, false, Lineage.NONE))
+                    .filter(copy -> !changes.isOfThisBoot(vm, null));
+        }
         if (known.containsAll(stored.disks())) {
             return Optional.empty();
         }

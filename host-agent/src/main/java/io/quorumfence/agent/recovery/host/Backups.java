@@ -4,6 +4,7 @@ import io.quorumfence.cause.Causes;
 import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
@@ -11,8 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +26,11 @@ import org.slf4j.LoggerFactory;
  * @param spare takes a backup that cannot be written below the root
  */
 record Backups(Path root, Path spare) {
+    static final int KEPT = 5_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+    private static final int UUID_LENGTH = 36;
+    private static final Pattern NAME = Pattern.compile("[-\\p{XDigit}]{36}-[-\\d]{10}T[\\d.]+Z");
     private static final Path SAVED_IMAGES = Path.of("/var/lib/libvirt/qemu/save");
 
     Backups(Path root) {
@@ -68,7 +76,22 @@ record Backups(Path root, Path spare) {
             discard(directory);
             throw e;
         }
+        dropOldest(root, directory);
         return directory;
+    }
+
+    /** Leaves alone what an operator has put there or has renamed. */
+    private static void dropOldest(Path root, Path newest) {
+        try (Stream<Path> all = Files.list(root)) {
+            all.filter(path -> NAME.matcher(path.getFileName().toString()).matches() && !path.equals(newest))
+                    .sorted(Comparator.comparing(
+                            path -> path.getFileName().toString().substring(UUID_LENGTH), Comparator.reverseOrder()))
+                    .skip(KEPT - 1)
+                    .toList()
+                    .forEach(Backups::discard);
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("Recovery cannot delete the oldest backups in {}: {}", root, Causes.of(e));
+        }
     }
 
     /** A start that is retried for hours must not fill the disk with copies of one plain definition. */
@@ -117,7 +140,7 @@ record Backups(Path root, Path spare) {
             }
             Files.delete(directory);
         } catch (IOException e) {
-            LOG.warn("The backup in {} is incomplete, and cannot be deleted: {}", directory, Causes.of(e));
+            LOG.warn("The incomplete or old backup in {} cannot be deleted: {}", directory, Causes.of(e));
         }
     }
 }

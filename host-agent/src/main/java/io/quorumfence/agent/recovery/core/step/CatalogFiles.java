@@ -5,16 +5,23 @@ import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Life;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmOrigin;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Keeps the catalog on the local disk for a power loss of the whole cell, with one file for each entry. */
@@ -25,13 +32,22 @@ public final class CatalogFiles {
 
     private static final String PROGRESS = "progress.json";
     private static final long RETRY_NS = 10 * Agenda.SECOND;
+    private static final Pattern OF_A_VM =
+            Pattern.compile("(?:vm|policy|origin)-(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})\\.json");
 
     public record Copies(List<LocalCopy> copies) {}
 
     private final Agenda agenda;
     private final RecoveryCore core;
     private final Catalog catalog;
+    private final Set<String> onDisk = new HashSet<>();
+
+    /** What the files held, until the first pass over the catalog has written those that differ. */
+    private Map<String, Bundle> loaded = new HashMap<>();
+
     private Catalog progress = new Catalog();
+    private boolean isWhole;
+    private long pagesRead;
     private long saved;
     private long savedRevision;
 
@@ -42,58 +58,113 @@ public final class CatalogFiles {
     }
 
     /** Merges what the disk holds, and then saves each change. After a failure it begins anew. */
-    void keep(Runnable loaded) {
+    void keep(Runnable done) {
         Consumer<Call.Failure> failed = failure -> {
             agenda.warn("recovery cannot keep its catalog in " + failure.why() + "; next attempt in 10 s");
-            agenda.after(RETRY_NS, () -> keep(loaded));
+            agenda.after(RETRY_NS, () -> keep(done));
         };
+        progress = new Catalog();
+        isWhole = true;
+        saved = 0;
+        savedRevision = 0;
         agenda.issue(
-                new HostCommand.LoadCatalog(),
+                new HostCommand.ListCatalog(),
+                names -> {
+                    onDisk.addAll(names);
+                    Comparator<String> order =
+                            Comparator.comparing(name -> name.equals(COPIES) ? 0 : name.equals(PROGRESS) ? 2 : 1);
+                    load(names.stream().sorted(order).toList(), done, failed);
+                },
+                failed);
+    }
+
+    long pagesRead() {
+        return pagesRead;
+    }
+
+    private void load(List<String> names, Runnable done, Consumer<Call.Failure> failed) {
+        if (names.isEmpty()) {
+            done.run();
+            saveChanges(failed);
+            return;
+        }
+        int count = Math.min(Catalog.PAGE_ROWS, names.size());
+        agenda.issue(
+                new HostCommand.LoadCatalog(names.subList(0, count)),
                 files -> {
-                    merge(files);
-                    loaded.run();
-                    saveChanges(failed);
+                    pagesRead++;
+                    files.forEach(this::merge);
+                    load(names.subList(count, names.size()), done, failed);
                 },
                 failed);
     }
 
     /** The other agents have the entry of a damaged file too, and send it unless this host claims to have it. */
-    private void merge(Map<String, Optional<Record>> files) {
-        boolean wasEmpty = catalog.sequence() == 0;
-        boolean isWhole = files.values().stream().allMatch(Optional::isPresent);
-        progress = new Catalog();
-        savedRevision = 0;
-        files.forEach((name, content) -> {
-            if (content.orElse(null) instanceof Copies file) {
-                core.remember(file.copies);
-            } else if (content.orElse(null) instanceof Bundle bundle && (isWhole || !name.equals(PROGRESS))) {
-                core.catalog().merge(bundle);
-                if (name.equals(PROGRESS) && bundle.sync() != null) {
-                    progress.merge(bundle.sync());
-                }
+    private void merge(String name, Optional<Record> content) {
+        isWhole &= content.isPresent() || name.equals(COPIES);
+        if (content.orElse(null) instanceof Copies file) {
+            core.remember(file.copies);
+        } else if (content.orElse(null) instanceof Bundle bundle && (isWhole || !name.equals(PROGRESS))) {
+            core.catalog().merge(bundle);
+            if (!name.equals(PROGRESS)) {
+                loaded.put(name, bundle);
+            } else if (bundle.sync() != null) {
+                progress.merge(bundle.sync());
             }
-        });
-        saved = wasEmpty ? catalog.sequence() : 0;
+        }
     }
 
     private void saveChanges(Consumer<Call.Failure> failed) {
         agenda.await(
                 () -> catalog.sequence() != saved || core.copiesRevision() != savedRevision,
                 Agenda.YEARS,
-                () -> agenda.issue(new HostCommand.SaveCatalog(changedFiles()), done -> saveChanges(failed), failed));
+                () -> agenda.issue(nextPage(), done -> saveChanges(failed), failed));
     }
 
-    private Map<String, Record> changedFiles() {
-        Catalog.Changes changes = catalog.since(saved);
-        saved = catalog.sequence();
-        Catalog.Sync sync = Objects.requireNonNull(changes.sync());
+    private HostCommand.SaveCatalog nextPage() {
+        Catalog.Page page = catalog.page(saved);
+        saved = page.next();
+        Catalog.Sync sync = Objects.requireNonNull(page.changes().sync());
+        Catalog.Lives lives = Objects.requireNonNull(sync.lives());
         Map<String, Record> files = new LinkedHashMap<>();
+        rowFiles(page.changes(), sync).forEach((name, bundle) -> {
+            Bundle before = loaded.put(name, bundle);
+            if (before == null || !before.hasRowsOf(bundle)) {
+                files.put(name, bundle);
+            }
+        });
+        if (!page.changes().isPartial()) {
+            loaded = new HashMap<>();
+        }
+        if (core.copiesRevision() != savedRevision) {
+            savedRevision = core.copiesRevision();
+            files.put(COPIES, new Copies(core.copies()));
+        }
+        // Written last, so that it goes only as far as the entries on the disk.
+        long before = progress.sequence();
+        Catalog.Lives forgotten = new Catalog.Lives(List.of(), lives.forgotten(), null);
+        progress.merge(new Catalog.Sync(List.of(), sync.reached(), sync.omitted(), sync.spread(), forgotten, null));
+        if (progress.sequence() != before) {
+            files.put(PROGRESS, new Bundle(List.of(), List.of(), List.of(), progress.since(0).sync()));
+        }
+        onDisk.addAll(files.keySet());
+        List<String> obsolete = lives.kept() == null
+                ? List.of()
+                : onDisk.stream().filter(this::isObsolete).toList();
+        obsolete.forEach(onDisk::remove);
+        return new HostCommand.SaveCatalog(files, obsolete);
+    }
+
+    private Map<String, Bundle> rowFiles(Catalog.Changes changes, Catalog.Sync sync) {
+        Map<String, Bundle> files = new LinkedHashMap<>();
         Stream.of(
                         changes.vms().stream().map(VmEntry::vm),
                         sync.announced().stream().map(Catalog.Change::vm),
+                        sync.begun().stream().map(Life::vm),
                         changes.storedVms().stream().map(StoredVm::vm))
                 .flatMap(Function.identity())
-                .forEach(vm -> files.computeIfAbsent("vm-" + vm + ".json", name -> entry(vm)));
+                .forEach(vm -> files.computeIfAbsent(
+                        "vm-" + vm + ".json", name -> core.catalog().bundle(List.of(vm), null)));
         for (Catalog.Policy policy : changes.policies()) {
             files.put("policy-" + policy.vm() + ".json", new Bundle(List.of(), List.of(policy), List.of(), null));
         }
@@ -103,21 +174,11 @@ public final class CatalogFiles {
         for (VmOrigin origin : Objects.requireNonNull(changes.origins())) {
             files.put("origin-" + origin.vm() + ".json", Bundle.of(origin));
         }
-        if (core.copiesRevision() != savedRevision) {
-            savedRevision = core.copiesRevision();
-            files.put(COPIES, new Copies(core.copies()));
-        }
-        // Written last, so that it goes only as far as the entries on the disk.
-        long before = progress.sequence();
-        progress.merge(new Catalog.Sync(List.of(), sync.reached(), sync.omitted(), sync.spread()));
-        if (progress.sequence() != before) {
-            files.put(PROGRESS, new Bundle(List.of(), List.of(), List.of(), progress.since(0).sync()));
-        }
         return files;
     }
 
-    private Bundle entry(VmId vm) {
-        List<Catalog.Change> latest = catalog.latestChange(vm).stream().toList();
-        return core.catalog().bundle(List.of(vm), new Catalog.Sync(latest, List.of(), List.of()));
+    private boolean isObsolete(String name) {
+        Matcher file = OF_A_VM.matcher(name);
+        return file.matches() && !catalog.hasRow(VmId.of(file.group(1)));
     }
 }

@@ -43,11 +43,10 @@ final class Feeds {
         return tried.size() == peers.size();
     }
 
-    /** A cursor of an earlier agent process gets everything. */
+    /** The next page. A cursor of an earlier agent process begins anew. */
     Feed since(Cursor cursor) {
-        return new Feed(
-                new Cursor(process, catalog.sequence()),
-                catalog.since(cursor.process().equals(process) ? cursor.sequence() : 0));
+        Catalog.Page page = catalog.page(cursor.process().equals(process) ? cursor.sequence() : 0);
+        return new Feed(new Cursor(process, page.next()), page.changes());
     }
 
     boolean hasNews(Cursor cursor) {
@@ -68,6 +67,10 @@ final class Feeds {
                 new HostCommand.FetchChanges(peer, cursor),
                 feed -> fetch(peer, core.catalog().fed(peer, feed.changes()), failed, () -> {
                     core.fetched(peer, feed.changes());
+                    if (feed.changes().isPartial()) {
+                        follow(peer, feed.next(), fetched);
+                        return;
+                    }
                     fetched.run();
                     tried.add(peer);
                     agenda.after(BATCH_NS, () -> follow(peer, feed.next(), fetched));

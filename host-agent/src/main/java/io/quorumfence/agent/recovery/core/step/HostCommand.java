@@ -68,11 +68,14 @@ public sealed interface HostCommand<R> {
         public static final Stops NONE = new Stops(List.of(), null);
     }
 
-    /** Reads the catalog's files, by name. A damaged one is empty. */
-    record LoadCatalog() implements HostCommand<Map<String, Optional<Record>>> {}
+    /** Names the catalog's files, the largest first: those of deleted VMs hold no definition. */
+    record ListCatalog() implements HostCommand<List<String>> {}
 
-    /** Writes these files durably, in the map's order. */
-    record SaveCatalog(Map<String, Record> files) implements HostCommand<Done> {}
+    /** Reads those files, by name and in that order. A damaged one is empty. */
+    record LoadCatalog(List<String> names) implements HostCommand<Map<String, Optional<Record>>> {}
+
+    /** Writes these files durably, in the map's order, and then deletes the obsolete ones. */
+    record SaveCatalog(Map<String, Record> files, List<String> obsolete) implements HostCommand<Done> {}
 
     /** A long poll of a peer's catalog. It fails after some seconds without an answer. */
     record FetchChanges(HostId peer, RecoveryCalls.Cursor cursor) implements HostCommand<RecoveryCalls.Feed> {}

@@ -17,6 +17,7 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.StopCalls;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -204,11 +205,12 @@ public final class HostRecovery {
         Runnable mark = () -> marks = core.catalog().marks();
         stopping.adopt(inherited.stops());
         // The beats of this process replace those that had the marks.
-        new CatalogFiles(agenda, core).keep(() -> {
+        CatalogFiles files = new CatalogFiles(agenda, core);
+        files.keep(() -> {
             mark.run();
             isLoaded = true;
         });
-        agenda.await(() -> isLoaded, LOAD_WAIT_NS, () -> {
+        awaitLoad(files, () -> {
             isLoaded = true;
             isKnown = true;
             inherited.migrations().forEach(note -> migration(note.order()).adopt(note.supervisedNs()));
@@ -222,11 +224,26 @@ public final class HostRecovery {
         });
     }
 
+    /** A large catalog is waited for as long as its pages come; a disk that hangs is not. */
+    private void awaitLoad(CatalogFiles files, Runnable then) {
+        long pages = files.pagesRead();
+        agenda.await(() -> isLoaded, LOAD_WAIT_NS, () -> {
+            if (isLoaded || files.pagesRead() == pages) {
+                then.run();
+            } else {
+                awaitLoad(files, then);
+            }
+        });
+    }
+
     private void learnNames() {
         agenda.await(() -> catalog.sequence() != namedUpTo, Agenda.YEARS, () -> {
-            agenda.issue(new HostCommand.LearnNames(catalog.since(namedUpTo).vms()));
-            namedUpTo = catalog.sequence();
-            learnNames();
+            Catalog.Page page = catalog.page(namedUpTo);
+            namedUpTo = page.next();
+            List<VmEntry> living = page.changes().vms().stream()
+                    .filter(entry -> !catalog.isDeleted(entry.vm()))
+                    .toList();
+            agenda.attempt(new HostCommand.LearnNames(living), any -> learnNames());
         });
     }
 
@@ -348,7 +365,8 @@ public final class HostRecovery {
 
     private RecoveryCalls.Report report(RecoveryCalls.Feed feed, HostCommand.Assessment found) {
         core.mover().surveyed(found.estimates().links(), found.estimates().sizes());
-        String trouble = scans.trouble();
+        // An older coordinator takes the first page for the whole catalog.
+        String trouble = feed.changes().isPartial() ? "is still sending its catalog" : scans.trouble();
         RecoveryCalls.Survey survey = core.survey(found.findings(), agenda.nowNs)
                 .with(found.obstacles())
                 .with(found.hugePages());
