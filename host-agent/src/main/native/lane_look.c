@@ -209,7 +209,8 @@ int lane_look_heads(const char *size) {
     while (getdelim(&path, &room, '\0', stdin) > 0) {
         ssize_t length = read_head(path, head, wanted);
         uint32_t count = htonl((uint32_t)length);
-        if (fwrite(&count, sizeof count, 1, stdout) != 1 || (length > 0 && fwrite(head, (size_t)length, 1, stdout) != 1))
+        if (fwrite(&count, sizeof count, 1, stdout) != 1 ||
+            (length > 0 && fwrite(head, (size_t)length, 1, stdout) != 1))
             break;
     }
     free(path);

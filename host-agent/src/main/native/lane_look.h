@@ -9,8 +9,8 @@ int lane_look(const char *path);
  * A line begins with the path's number, from 0. */
 int lane_look_all(void);
 
-/* Reads up to `size` bytes of each path on standard input, in their order. Prints their count in four bytes, the highest
- * first, and then the bytes. The count is 0 for a file that does not exist, and -1 for one that cannot be read. */
+/* Reads up to `size` bytes of each path on standard input, in their order. Prints their count in four bytes, the
+ * highest first, and then the bytes. The count is 0 for a missing file, and -1 for one that cannot be read. */
 int lane_look_heads(const char *size);
 
 #endif

@@ -171,14 +171,7 @@ public final class CellConditions {
                 && ((recovery.isEmpty() && followed.isEmpty()) || !CellAlerts.repeatsRecovery(alert.code()));
         tracker.open(view, host -> isDrained(host, recovery));
         VmReasons reasons = new VmReasons(view, recovery);
-        List<Alert> shown = raised.stream().filter(isShown).toList();
-        inputs.observe(List.of(VmConditions.inputs(view, recovery), inCloud, shown, tracker.all().size()), view.nowNs());
-        if (!inputs.isCurrent(derived) || !tracker.all().isEmpty()) {
-            derived = inputs.stamp();
-            vms = new VmConditions(view, recovery, inCloud, names, reasons, shown).all(tracker.vmsByHost());
-            tracker.close(view, vms);
-            runs.next(view, catalog, vms);
-        }
+        derive(view, recovery, inCloud, names, reasons, raised.stream().filter(isShown).toList());
         raised.addAll(planned.overdue(view, tracker.all(), catalog, nowMs));
         recovery.flatMap(PlannedVms::ruleAlert).ifPresent(raised::add);
         recovery.flatMap(PlannedVms::catalogAlert).ifPresent(raised::add);
@@ -208,6 +201,24 @@ public final class CellConditions {
                 mode(recovery),
                 recovery.map(PlannedVms::migrations).orElse(List.of()));
         return new CellPicture(view, status, health.problems(), hosts, vms, names, PlannedWork.stopped(catalog));
+    }
+
+    /** Renews the VMs' states, and their incidents and runs, unless nothing has changed. */
+    private void derive(
+            CellView view,
+            Optional<Planner> recovery,
+            Map<VmId, CloudOutlook> inCloud,
+            VmNames names,
+            VmReasons reasons,
+            List<Alert> shown) {
+        int incidents = tracker.all().size();
+        inputs.observe(List.of(VmConditions.inputs(view, recovery), inCloud, shown, incidents), view.nowNs());
+        if (!inputs.isCurrent(derived) || incidents > 0) {
+            derived = inputs.stamp();
+            vms = new VmConditions(view, recovery, inCloud, names, reasons, shown).all(tracker.vmsByHost());
+            tracker.close(view, vms);
+            runs.next(view, recovery.map(Planner::catalog).orElseGet(Catalog::new), vms);
+        }
     }
 
     private List<Alert> raised(

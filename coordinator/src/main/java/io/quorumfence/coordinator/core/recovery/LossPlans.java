@@ -103,7 +103,9 @@ final class LossPlans {
 
     /** Whether a step would change nothing. */
     boolean areSettled() {
-        return living.stream().allMatch(this::isSettled) && inputs.isCurrent(memoryStamp) && unpublishedSinceNs.isEmpty();
+        return living.stream().allMatch(this::isSettled)
+                && inputs.isCurrent(memoryStamp)
+                && unpublishedSinceNs.isEmpty();
     }
 
     private boolean isSettled(HostId host) {

@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +47,9 @@ final class Overlays {
             List<Path> unread = images.stream().filter(image -> !read.contains(image)).toList();
             backing.putAll(Qcow2.backingFiles(unread));
             read.addAll(unread);
-            return images.stream().filter(backing::containsKey).collect(Collectors.toMap(image -> image, backing::get));
+            Map<Path, Path> found = new HashMap<>(backing);
+            found.keySet().retainAll(images);
+            return found;
         }
     }
 
