@@ -130,7 +130,9 @@ final class StateSnapshot {
 
     private @Nullable Object value(JsonNode node) throws ReflectiveOperationException {
         if (!node.isArray()) {
-            return node.isIntegralNumber() ? Long.valueOf(node.longValue()) : Line.Json.MAPPER.convertValue(node, Object.class);
+            return node.isIntegralNumber()
+                    ? Long.valueOf(node.longValue())
+                    : Line.Json.MAPPER.convertValue(node, Object.class);
         }
         String kind = node.path(0).asText();
         String text = node.path(1).asText();
@@ -185,8 +187,8 @@ final class StateSnapshot {
         Object blank = type.isRecord() ? null : blank(type);
         objects.put(number, blank);
         Map<String, Object> values = new HashMap<>();
-        for (Map.Entry<String, JsonNode> field : node.properties()) {
-            values.put(field.getKey(), value(field.getValue()));
+        for (Field field : fields) {
+            values.put(field.getName(), value(node.get(field.getName())));
         }
         if (blank == null) {
             RecordShape shape = RecordShape.of(type);
