@@ -115,6 +115,14 @@ class KnownPartsTest {
     }
 
     @Test
+    void thePermitsOfASmallCellComeOnlyOnceToo() throws Exception {
+        LongStream.rangeClosed(1, 30).forEach(this::add);
+        poll();
+
+        assertThat(poll()).isLessThan(2000);
+    }
+
+    @Test
     void aSmallStatusAndOneForAnOlderCallerStayWhole() {
         add(1);
         assertThat(ShortStatus.of(Messages.toMap(status()), "none")).isEqualTo(Messages.toMap(status()));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Moves the long lists of a status into {@link StatusParts}, without those that the caller has. Pure; any thread. */
 public final class ShortStatus {
-    private static final int LONG_VM_LIST = 16;
+    private static final int LONG_LIST = 16;
     /** A part ends at one permit in 2^7, chosen by its id, so that a change leaves the other parts as they were. */
     private static final int PART_BITS = 7;
 
@@ -46,7 +46,7 @@ public final class ShortStatus {
                     hosts.stream().map(host -> parts.host((Map<?, ?>) host)).toList());
         }
         Map<String, Object> moved = new HashMap<>(Map.of("permits", parts.permits, "vms", parts.vms));
-        if (parts.readsOwn() && status.get("vms") instanceof List<?> own && own.size() >= LONG_VM_LIST) {
+        if (parts.readsOwn() && status.get("vms") instanceof List<?> own && own.size() >= LONG_LIST) {
             moved.put("own", parts.part("rows", own));
             shortened.put("vms", List.of());
         }
@@ -61,7 +61,7 @@ public final class ShortStatus {
     }
 
     private Map<?, ?> record(Map<?, ?> record) {
-        if (!(record.get("permits") instanceof List<?> rows) || rows.size() < 1 << PART_BITS) {
+        if (!(record.get("permits") instanceof List<?> rows) || rows.size() < LONG_LIST) {
             return record;
         }
         int from = 0;
@@ -78,7 +78,7 @@ public final class ShortStatus {
     private Map<?, ?> host(Map<?, ?> host) {
         if ((Boolean.TRUE.equals(host.get("self")) && !readsOwn())
                 || !(host.get("vms") instanceof List<?> ids)
-                || ids.size() < LONG_VM_LIST) {
+                || ids.size() < LONG_LIST) {
             return host;
         }
         Map<String, @Nullable Object> part = part("ids", ids);
