@@ -33,7 +33,7 @@ steps:
   - shell: {on: h2, run: qf-agent vm dumpxml books, mentions: [unheard-edit], within: 15s}
   - await-recovery: {vm: mail, is: running, on: h1}
   - shell: {on: h1, run: "virsh -q destroy books; cp /run/libvirt/qemu/mail.pid /run/old.pid; kill -KILL $(cat /run/old.pid)"}
-  - qf: {say: explain vm books, mentions: [STOPPED], within: 15s}
+  - qf: {say: explain vm books, mentions: [books is not running], within: 15s}
   - shell: {on: h1, run: "! cmp /run/libvirt/qemu/mail.pid /run/old.pid && virsh domstate mail", mentions: [running], within: 30s}
   - shell: {on: h1, run: "virsh -q snapshot-create-as web --disk-only --no-metadata --diskspec vda,file=/qf/vm/web-3.qcow2"}
   - kill-libvirtd: h1

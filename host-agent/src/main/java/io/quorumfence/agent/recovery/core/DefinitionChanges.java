@@ -35,6 +35,7 @@ final class DefinitionChanges {
     /** The definitions that were there after a pause of the scans, until this host has taken note of them. */
     private final Set<VmId> unwatched = new HashSet<>();
 
+    private @Nullable Set<VmId> changedBeforeWatch;
     private boolean isWatching;
     private boolean hasSeenThisBoot;
 
@@ -47,10 +48,16 @@ final class DefinitionChanges {
         hasSeenThisBoot |= saved.stream().anyMatch(copy -> copy.bootId().equals(bootId));
     }
 
+    /** The agent has listed the definitions, and its first scan will follow. Only these differed from its notes. */
+    void watchBegins(Set<VmId> changed) {
+        changedBeforeWatch = changed;
+    }
+
     void scanBegins(Scan scan) {
         if (!isWatching) {
-            unwatched.addAll(scan.stored().keySet());
+            unwatched.addAll(changedBeforeWatch == null ? scan.stored().keySet() : changedBeforeWatch);
         }
+        changedBeforeWatch = null;
         unwatched.retainAll(scan.stored().keySet());
         isWatching = true;
     }
@@ -58,6 +65,7 @@ final class DefinitionChanges {
     void scanFailed() {
         hasSeenThisBoot |= isWatching;
         isWatching = false;
+        changedBeforeWatch = null;
     }
 
     /** Whether this host's note of the definition is from the latest scan, and no scan has failed since. */

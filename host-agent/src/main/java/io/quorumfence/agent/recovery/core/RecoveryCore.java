@@ -335,6 +335,11 @@ public final class RecoveryCore {
         crashedUnattended(entry);
     }
 
+    /** Takes a list from before the first scan, which waits for the peers. A later change is an owner's edit. */
+    public void listed(Map<VmId, Hypervisor.Stored> defined) {
+        stored.listed(defined);
+    }
+
     public void scanFailed() {
         stored.scanFailed();
         isAnswering = false;

@@ -153,6 +153,13 @@ final class StoredDefinitions {
         return copy.bootId().equals(bootId) && !judge.of(copy).is(Finding.UNRELATED);
     }
 
+    void listed(Map<VmId, Stored> stored) {
+        Set<VmId> changed = new HashSet<>(copies.keySet());
+        changed.addAll(stored.keySet());
+        changed.removeIf(vm -> stored.containsKey(vm) && hasNoted(vm, stored.get(vm)));
+        changes.watchBegins(changed);
+    }
+
     void scanFailed() {
         changes.scanFailed();
     }

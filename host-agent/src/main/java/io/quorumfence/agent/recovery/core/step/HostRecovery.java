@@ -215,6 +215,7 @@ public final class HostRecovery {
             isKnown = true;
             inherited.migrations().forEach(note -> migration(note.order()).adopt(note.supervisedNs()));
             learnNames();
+            scans.prepare();
             feeds.follow(mark);
             // An old catalog would make an old definition look like its owner's edit.
             agenda.await(this::hasPeersNews, NEWS_WAIT_NS, () -> {

@@ -29,6 +29,7 @@ final class Scans {
     /** The actions that scans repeat, while they are under way or must not begin again. */
     private final Set<HostAction> resting = new HashSet<>();
 
+    private boolean isPrepared;
     private boolean isWatching;
     private boolean isWanted;
     private String failure = "";
@@ -41,11 +42,22 @@ final class Scans {
         this.core = core;
     }
 
+    /** Notes the stored definitions while the first scan still has to wait. */
+    void prepare() {
+        agenda.issue(
+                new HostCommand.ListVms(Set.of()),
+                listing -> {
+                    isPrepared = true;
+                    core.listed(listing.stored());
+                },
+                why -> isPrepared = true);
+    }
+
     /** @param scanned runs after each scan has been written to the catalog */
     void begin(Runnable scanned) {
         isWatching = true;
         answeredNs = agenda.nowNs;
-        scan(scanned);
+        agenda.await(() -> isPrepared, Agenda.YEARS, () -> scan(scanned));
         agenda.every(CRASHES_NS, this::findCrashes);
     }
 

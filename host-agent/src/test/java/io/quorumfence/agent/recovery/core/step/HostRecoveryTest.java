@@ -46,7 +46,8 @@ class HostRecoveryTest {
         step(new HostInput.Started());
         end(HostCommand.FindCatalog.class, true);
         end(HostCommand.Inherit.class, new HostCommand.Inherited(HostCommand.Stops.NONE, List.of()));
-        end(HostCommand.LoadCatalog.class, Map.of());
+        end(HostCommand.ListCatalog.class, List.of());
+        end(HostCommand.ListVms.class, new HostCommand.Listing(Map.of(), Map.of()));
         pass(10);
         assertThat(issued(HostCommand.ListVms.class)).hasSize(1);
     }
