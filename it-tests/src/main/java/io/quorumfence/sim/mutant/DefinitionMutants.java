@@ -75,6 +75,8 @@ final class DefinitionMutants {
                         .shownBy("deleted-restored-files-go-back"),
                 agent("only-own-undefine-counts", "DefinitionJudge", "isStray || last.host()", "last.host()")
                         .shownBy("deleted-elsewhere-files-stay"),
+                agent("left-disks-unknown", "DefinitionJudge", "copy.disks()::contains", "disk -> false")
+                        .shownBy("deleted-restored-files-stay"),
                 agent("second-definition-unnoticed", "StoredDefinitions", "catalog.beginLife(vm);", "")
                         .shownBy("deleted-restored-files-stay"),
                 model("forgotten-rows-are-taken", "Catalog", "hasHadIt && !theirs.isTombstone()", "false")

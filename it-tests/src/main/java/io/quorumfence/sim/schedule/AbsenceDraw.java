@@ -61,6 +61,10 @@ final class AbsenceDraw {
         }
         if (random.nextInt(3) == 0) {
             next(Kind.VM_EDITED, 0, 0, 0);
+        } else if (faults.get(faults.size() - 1).kind() == Kind.VM_STOPS && atNs % 2 == 0) {
+            // It draws no number, so the seeds without it stay as they are.
+            faults.add(new Fault(Kind.VM_DELETED, atNs + SECOND_NS / 2, 0, 0, 0));
+            atNs += 2 * SECOND_NS;
         }
         int leaves = faults.size();
         next(Kind.HOST_RESTORED, 0, 0, random.nextInt(SimBackup.OwnFiles.values().length));

@@ -36,8 +36,8 @@ final class DeletionAttacks {
                                 attack("forgotten-entry-relayed", "by a host that was away", DeletionAttacks::relayed),
                                 attack("forgotten-entry-kept", "nobody reads that host", DeletionAttacks::kept),
                                 autostart("forgotten-boots-first", "no beat names it", DeletionAttacks::bootsFirst),
-                                autostart("forgotten-restored", "with its autostart", DeletionAttacks::forgottenRestored),
-                                attack("forgotten-defined-again", "its old host returns", DeletionAttacks::definedAgain),
+                                autostart("forgotten-restored", "with autostart", DeletionAttacks::forgottenRestored),
+                                attack("forgotten-defined-again", "its host returns", DeletionAttacks::definedAgain),
                                 attack("tombstone-defined-again", "the others forgot it", DeletionAttacks::revived),
                                 attack("defined-while-cut-off", "the others forget", DeletionAttacks::cutOff)))
                 .toList();
@@ -85,6 +85,8 @@ final class DeletionAttacks {
 
     private static void restored(RecoveryStage cell, OwnFiles own) {
         SimBackup backup = cell.recovery.backUp(cell.h(1));
+        cell.copyDisk(VM);
+        cell.run(START_MS);
         delete(cell);
         cell.loseFirstHost();
         backup.restore(own);
@@ -132,12 +134,9 @@ final class DeletionAttacks {
         mustBeGone(cell);
     }
 
-    /** The host that restarted the VM has changed nothing else since. */
     private static void bootsFirst(RecoveryStage cell) {
         forgetWhileAway(cell);
-        cell.coordinator.kill();
-        cell.stage.powerOff(2);
-        cell.stage.powerOff(3);
+        powerDown(cell, 2, 3);
         boot(cell, 1);
         mustStayOff(cell);
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Counts, for each field that some objects reach, the elements of its collections and the characters of its builders. */
+/** Counts, for each field that an object reaches, the elements of its collections and the length of its builders. */
 final class ReachableSizes {
     private record Held(String field, Object value) {}
 

@@ -352,6 +352,7 @@ public final class Catalog {
         List<Life> kept = isLast && forgotAt > told
                 ? touched.since(0).stream()
                         .flatMap(vm -> life(vm).stream())
+                        .map(life -> new Life(life.vm(), life.by(), life.stamp(), 0))
                         .toList()
                 : null;
         Sync sync = new Sync(
@@ -491,11 +492,13 @@ public final class Catalog {
 
     /** The sender has had these VMs, and has them no longer. */
     private void endUnlisted(List<Life> kept, List<Progress> upTo) {
+        Map<HostId, Long> stamps = new HashMap<>();
+        upTo.forEach(row -> stamps.put(row.host(), row.stamp()));
         Map<VmId, Long> listed = new HashMap<>();
         kept.forEach(life -> listed.put(life.vm(), life.stamp()));
         for (VmId vm : List.copyOf(living)) {
             life(vm).filter(life -> listed.getOrDefault(vm, 0L) < life.stamp())
-                    .filter(life -> upTo.stream().anyMatch(row -> row.host().equals(life.by()) && life.isUpTo(row.stamp())))
+                    .filter(life -> life.isUpTo(stamps.getOrDefault(life.by(), 0L)))
                     .ifPresent(life -> end(rows(vm)));
         }
     }

@@ -77,7 +77,7 @@ final class DefinitionChanges {
         return hasSeenThisBoot;
     }
 
-    /** Whether no restore lies between the definition that this host last noted, or its absence, and the present one. */
+    /** Whether no restore can have brought the definition since this host last noted it, or its absence. */
     boolean isOfThisBoot(VmId vm, @Nullable LocalCopy before) {
         if (before != null) {
             return before.bootId().equals(bootId);

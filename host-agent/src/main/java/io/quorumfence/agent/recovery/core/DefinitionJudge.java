@@ -106,7 +106,7 @@ final class DefinitionJudge {
 
     /**
      * A definition that this host remembers from before the deletion has come back with the agent's own files. Any
-     * other is the deleted VM's only if it has that VM's disks.
+     * other is the deleted VM's only if it has a disk that this VM had.
      */
     private Optional<Verdict> deleted(LocalCopy copy) {
         VmId vm = copy.vm();
@@ -116,6 +116,7 @@ final class DefinitionJudge {
         }
         boolean isDefinedAgain = entries.vm(vm).filter(copy::isEditOf).isPresent();
         boolean isOld = copy.lineageOrNone().base() != null
+                || entries.life(vm).stream().flatMap(life -> life.left().stream()).anyMatch(copy.disks()::contains)
                 || Stream.concat(
                                 entries.stored(vm).copies().stream().map(StoredVm.Copy::machine),
                                 entries.vm(vm).map(VmEntry::machine).stream())
@@ -130,7 +131,7 @@ final class DefinitionJudge {
                 .map(stamp -> new Verdict(
                         Finding.DELETED,
                         "the VM was deleted, and its definition has come back on " + self
-                                + ", as after a restore from a backup; undefine it, and define it again if you want it"));
+                                + ", as after a restore; undefine it, and define it again if you want it"));
     }
 
     /** The stamp of the undefine that counts for this definition. One on another host leaves a known spare alone. */

@@ -348,7 +348,7 @@ public final class HostCatalog {
 
     /** Publishes the entry as a new run, which also supersedes the changes that this host knows it has missed. */
     void publishRun(VmEntry entry, @Nullable Definition definition) {
-        noteLife(entry.vm(), false);
+        noteLife(entry, false);
         publish(entry.numbered(stamp(entry.vm()), 0), definition);
     }
 
@@ -392,7 +392,7 @@ public final class HostCatalog {
 
     /** Publishes the entry within its run, so a host with an old catalog cannot undo a later run. */
     void publishEdit(VmEntry entry, @Nullable Definition definition) {
-        catalog.life(entry.vm()).ifPresent(catalog::merge);
+        keepLife(entry);
         publish(entry.numbered(entry.run(), stamp(entry.vm())), definition);
     }
 
@@ -435,12 +435,20 @@ public final class HostCatalog {
      *
      * @param isNewHere it has come to this host, which the host that deletes it elsewhere may not hear of
      */
-    private void noteLife(VmId vm, boolean isNewHere) {
+    private void noteLife(VmEntry next, boolean isNewHere) {
+        VmId vm = next.vm();
         if (isNewHere || !catalog.knows(vm) || catalog.isDeleted(vm)) {
             beginLife(vm);
-        } else {
-            catalog.life(vm).ifPresent(catalog::merge);
         }
+        keepLife(next);
+    }
+
+    /** Writes down the life that stood in for an older agent's, and the disks that the change leaves. */
+    private void keepLife(VmEntry next) {
+        List<String> left = new ArrayList<>(
+                catalog.described(next.vm()).flatMap(HostCatalog::disks).orElse(List.of()));
+        left.removeAll(disks(next).orElse(List.of()));
+        catalog.life(next.vm()).map(life -> life.leaving(left)).ifPresent(catalog::merge);
     }
 
     /** No host has had this life yet, so none takes the VM for one that it has forgotten. */

@@ -41,20 +41,20 @@ final class StoredCopies {
     private final Catalog catalog;
     private final LongSupplier leastStamp;
     private final ToLongFunction<VmId> announcement;
-    private final BiConsumer<VmId, Boolean> life;
+    private final BiConsumer<VmEntry, Boolean> life;
     private final Map<VmId, Map<HostId, Definition>> definitions = new HashMap<>();
 
     /**
      * @param leastStamp exceeds the numbers from before this host last joined, which it may have forgotten
      * @param announcement names a change of the VM in this host's beats, and returns its stamp
-     * @param life hears of a VM before it gets a copy, and whether its owner has brought it to this host
+     * @param life hears of a copy before it is published, and whether its owner has brought the VM to this host
      */
     StoredCopies(
             HostId self,
             Catalog catalog,
             LongSupplier leastStamp,
             ToLongFunction<VmId> announcement,
-            BiConsumer<VmId, Boolean> life) {
+            BiConsumer<VmEntry, Boolean> life) {
         this.life = life;
         this.announcement = announcement;
         this.self = self;
@@ -171,7 +171,8 @@ final class StoredCopies {
             boolean ranHere = catalog.vm(vm)
                     .filter(entry -> entry.home().equals(content.machine.home()))
                     .isPresent();
-            life.accept(vm, !ranHere && usable(vm).isEmpty());
+            VmEntry next = StoredVm.entry(vm, copy(run, 0, 0, content, List.of()), VmEntry.State.STOPPED);
+            life.accept(next, !ranHere && usable(vm).isEmpty());
         }
         List<Superseded> all = new ArrayList<>();
         catalog.stored(vm).on(content.machine.home()).ifPresent(before -> all.addAll(before.supersedes()));
