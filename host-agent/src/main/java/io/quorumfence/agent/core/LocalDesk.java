@@ -53,6 +53,7 @@ final class LocalDesk {
         } else if (observation instanceof LocalObservation.Ticked) {
             s.witness.progress(nowNs, out);
             s.replica.storeAged(nowNs, out);
+            s.replica.noteUsage();
         }
     }
 }

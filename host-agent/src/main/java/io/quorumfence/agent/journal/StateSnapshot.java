@@ -45,7 +45,7 @@ final class StateSnapshot {
     /** A file must not choose among all classes. */
     private static final Pattern OF_CORE = Pattern.compile("(agent\\.core|config|model|quorum|record)\\.[\\w.$]+");
 
-    private final Map<Object, Integer> numbers = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Integer> numbers = new IdentityHashMap<>();
     private final Map<Integer, Object> objects = new HashMap<>();
 
     private StateSnapshot() {}

@@ -162,10 +162,18 @@ public final class RecordReplica implements RecordClient {
 
     /** Adds the alerts of a record that fills up, and of this host with so many VMs. */
     public void addCapacityAlerts(int vms, List<StandingAlert> alerts) {
-        if (usage.version() != knownVersion() || usage.room() != capacity.ballotRoom()) {
-            usage = new Usage(knownVersion(), capacity.ballotRoom(), register.percentUsed());
-        }
-        capacity.addAlerts(context.self(), vms, usage.percent(), alerts);
+        capacity.addAlerts(context.self(), vms, currentUsage().percent(), alerts);
+    }
+
+    /** A step notes it, because readers on other threads must not write to the state. */
+    public void noteUsage() {
+        usage = currentUsage();
+    }
+
+    private Usage currentUsage() {
+        return usage.version() == knownVersion() && usage.room() == capacity.ballotRoom()
+                ? usage
+                : new Usage(knownVersion(), capacity.ballotRoom(), register.percentUsed());
     }
 
     // --- the record
