@@ -68,9 +68,6 @@ interface LibvirtCalls extends Library {
 
     String virGetLastErrorMessage();
 
-    /** Fills in an array that the caller frees, each domain by virDomainFree. */
-    int virConnectListAllDomains(ConnectionPointer connection, PointerByReference domains, int flags);
-
     /** Fills in an array of records that the caller frees by virDomainStatsRecordListFree. */
     int virConnectGetAllDomainStats(ConnectionPointer connection, int stats, PointerByReference records, int flags);
 

@@ -133,19 +133,7 @@ public class LibvirtClient extends Connect {
 
     /** @param which {@link #ALL}, {@link #ACTIVE}, or one or both of {@link #PAUSED} and {@link #HALTED} */
     public <T> T withDomains(int which, Function<Stream<DomainHandle>, T> use) throws IOException {
-        PointerByReference array = new PointerByReference();
-        int count = calls.virConnectListAllDomains(vcp, array, which);
-        if (count < 0) {
-            throw new IOException("libvirt did not list its domains: " + calls.virGetLastErrorMessage());
-        }
-        List<Pointer> domains =
-                count == 0 ? List.of() : List.of(array.getValue().getPointerArray(0, count));
-        try {
-            return use.apply(domains.stream().map(domain -> new DomainHandle(calls, domain)));
-        } finally {
-            domains.forEach(calls::virDomainFree);
-            Native.free(Pointer.nativeValue(array.getValue()));
-        }
+        return withStatuses(which, found -> use.apply(found.keySet().stream()));
     }
 
     /** One call to the daemon for any number of domains. It waits for no qemu, but for each hook that is running. */

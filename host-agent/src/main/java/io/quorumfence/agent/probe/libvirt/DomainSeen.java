@@ -11,8 +11,4 @@ import java.util.Optional;
  * @param inFlight its start or its incoming migration has not finished
  * @param traits empty when its description could not be read
  */
-record DomainSeen(VmId vm, String name, String state, boolean inFlight, Optional<VmTraits> traits) {
-    DomainSeen(VmId vm, String name, String state, boolean inFlight) {
-        this(vm, name, state, inFlight, Optional.empty());
-    }
-}
+record DomainSeen(VmId vm, String name, String state, boolean inFlight, Optional<VmTraits> traits) {}

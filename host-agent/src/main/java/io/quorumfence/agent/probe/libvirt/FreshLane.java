@@ -1,6 +1,9 @@
 package io.quorumfence.agent.probe.libvirt;
 
 import io.quorumfence.agent.host.Threads;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,68 +17,40 @@ final class FreshLane<T> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FreshLane.class);
 
     private final Supplier<T> work;
-    private final Listener<T> listener;
-    private final Object lock = new Object();
-    private long begun;
-    private long wanted;
-    private boolean closed;
+    private final BiConsumer<Long, T> listener;
+    private final ThreadPoolExecutor lane;
+    private final AtomicLong begun = new AtomicLong();
 
-    FreshLane(String name, Supplier<T> work, Listener<T> listener) {
+    /** @param listener gets every answer with its number, on the lane's thread */
+    FreshLane(String name, Supplier<T> work, BiConsumer<Long, T> listener) {
         this.work = work;
         this.listener = listener;
-        Threads.start(name, this::run);
+        lane = Threads.serial(name, 1);
+        lane.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /**
-     * Asks for a call that starts after this. Returns its number; an answer with this number or a higher
-     * one will do.
-     */
+    /** Asks for a call that starts after this. Returns its number; an answer with a higher one will do too. */
     long ask() {
-        synchronized (lock) {
-            wanted = begun + 1;
-            lock.notifyAll();
-            return wanted;
-        }
+        // Read first: a call takes its number after it has left the queue, so the one that is due gets at least this.
+        long number = begun.get() + 1;
+        lane.execute(this::call);
+        return number;
     }
 
     /** Lets the thread end as soon as it can; a hung call is left to itself. */
     @Override
     public void close() {
-        synchronized (lock) {
-            closed = true;
-            lock.notifyAll();
-        }
+        lane.getQueue().clear();
+        lane.shutdown();
     }
 
-    private void run() {
-        for (long number = take(); number > 0; number = take()) {
-            try {
-                listener.answered(number, work.get());
-            } catch (RuntimeException | LinkageError e) {
-                // No answer is an answer: whoever waits gives up in time.
-                LOG.error("{} failed", Thread.currentThread().getName(), e);
-            }
+    private void call() {
+        long number = begun.incrementAndGet();
+        try {
+            listener.accept(number, work.get());
+        } catch (RuntimeException | LinkageError e) {
+            // No answer is an answer: whoever waits gives up in time.
+            LOG.error("{} failed", Thread.currentThread().getName(), e);
         }
-    }
-
-    /** The number of the call to make now, 0 when there will be none any more. */
-    private long take() {
-        synchronized (lock) {
-            while (wanted <= begun && !closed) {
-                try {
-                    lock.wait();
-                } catch (InterruptedException e) {
-                    return 0;
-                }
-            }
-            begun++;
-            return closed ? 0 : begun;
-        }
-    }
-
-    /** Gets every answer, on the lane's thread. */
-    @FunctionalInterface
-    interface Listener<T> {
-        void answered(long number, T answer);
     }
 }

@@ -94,12 +94,8 @@ public final class VmWatch implements AutoCloseable {
     /** Events come in bursts, and a list made once after them says as much. */
     private void somethingHappened() {
         if (eventPending.compareAndSet(false, true)) {
-            later(
-                    () -> {
-                        eventPending.set(false);
-                        begin(0);
-                    },
-                    GATHER_EVENTS.toMillis());
+            later(() -> eventPending.set(false), GATHER_EVENTS.toMillis());
+            later(() -> begin(0), GATHER_EVENTS.toMillis());
         }
     }
 
@@ -169,21 +165,19 @@ public final class VmWatch implements AutoCloseable {
 
     private void later(Runnable work, long delayMs) {
         try {
-            Future<?> unused = clockwork.schedule(guarded(work), delayMs, TimeUnit.MILLISECONDS);
+            Future<?> unused = clockwork.schedule(() -> guard(work), delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("VM watch is closed");
         }
     }
 
     /** A failure in one round must neither vanish nor stop the next. */
-    private static Runnable guarded(Runnable work) {
-        return () -> {
-            try {
-                work.run();
-            } catch (RuntimeException e) {
-                LOG.error("VM watch", e);
-            }
-        };
+    private static void guard(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            LOG.error("VM watch", e);
+        }
     }
 
     /** One list in the making; lives on the watch's thread. */

@@ -100,7 +100,7 @@ class VmMergeTest {
     }
 
     private static DomainSeen domain(VmId vm, String state, boolean inFlight) {
-        return new DomainSeen(vm, "dom", state, inFlight);
+        return new DomainSeen(vm, "dom", state, inFlight, Optional.empty());
     }
 
     private static ProcessScan scan(QemuProcess... vms) {
