@@ -59,7 +59,7 @@ final class ReplicaFiles {
     static List<String> listCatalog(Path directory) throws IOException {
         Map<String, Long> sizes = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(
-                DurableFiles.privateDirectory(directory), "{*.json," + CatalogFiles.COPIES + "}")) {
+                DurableFiles.privateDirectory(directory), "{*.json," + CatalogFiles.COPIES + "," + CatalogFiles.KEPT + "}")) {
             files.forEach(file ->
                     sizes.put(String.valueOf(file.getFileName()), file.toFile().length()));
         } catch (IOException | DirectoryIteratorException e) {
@@ -74,7 +74,11 @@ final class ReplicaFiles {
     static Map<String, Optional<Record>> loadCatalog(Path directory, HostCommand.LoadCatalog asked) {
         Map<String, Optional<Record>> all = new LinkedHashMap<>();
         for (String name : asked.names()) {
-            Class<? extends Record> type = name.equals(CatalogFiles.COPIES) ? CatalogFiles.Copies.class : Bundle.class;
+            Class<? extends Record> type = switch (name) {
+                case CatalogFiles.COPIES -> CatalogFiles.Copies.class;
+                case CatalogFiles.KEPT -> CatalogFiles.Kept.class;
+                default -> Bundle.class;
+            };
             all.put(name, load(directory.resolve(name), type).map(Record.class::cast));
         }
         return all;

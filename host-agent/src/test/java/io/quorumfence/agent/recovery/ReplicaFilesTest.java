@@ -279,6 +279,10 @@ class ReplicaFilesTest {
         assertThat(last.all().vms()).hasSize(1_000).allMatch(entry -> entry.run() > count - 1_000);
         long forgotten = last.call(core -> core.catalog().entries().forgotten(H2));
         assertThat(forgotten).isEqualTo(count - 1_000);
+
+        Files.delete(directory.resolve("vm-" + new UUID(9, count) + ".json"));
+        forgotten = loaded(directory).call(core -> core.catalog().entries().forgotten(H2));
+        assertThat(forgotten).as("a lost file must not pass for a forgotten VM").isZero();
     }
 
     private static void scanTwice(Replica in, int fromMinute) {

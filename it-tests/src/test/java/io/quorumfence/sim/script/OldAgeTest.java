@@ -14,12 +14,14 @@ import io.quorumfence.coordinator.core.GateObservation;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.StartGate;
 import io.quorumfence.coordinator.core.condition.CellConditions;
+import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.OwnVms;
+import io.quorumfence.coordinator.view.Health;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -43,6 +45,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -117,13 +120,32 @@ class OldAgeTest {
     }
 
     @Test
-    void nothingGrowsWithTheVmsThatWereDeleted() {
+    void theCellIsNotHealthyWhileItsCatalogDoesNotArrive() {
+        List<Health> verdicts = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            nowNs += STEP_NS;
+            agents.forEach(this::pollStatus);
+            verdicts.add(plan().status().verdict());
+        }
+        assertThat(verdicts).startsWith(Health.HEALTHY).endsWith(Health.DEGRADED);
+        assertThat(plan().status().alerts()).anyMatch(alert -> alert.code().equals("recovery-no-catalog"));
+
+        settle();
+        assertThat(plan().status().verdict()).isEqualTo(Health.HEALTHY);
+    }
+
+    @BeforeEach
+    void takeStatuses() {
         for (int number = 1; number <= 3; number++) {
             Agent agent = new Agent(number);
             agents.add(agent);
             var track = gate.cell(cell).orElseThrow().agents().get(agent.id);
             statuses.put(agent.id, Objects.requireNonNull(track).answered().orElseThrow().status());
         }
+    }
+
+    @Test
+    void nothingGrowsWithTheVmsThatWereDeleted() {
         churn(WARM);
 
         // The last host leaves while it knows of VMs that run.
@@ -193,20 +215,28 @@ class OldAgeTest {
         List<Agent> present = agents.stream().filter(agent -> !agent.isAway).toList();
         present.forEach(Agent::scan);
         present.forEach(agent -> present.stream().filter(peer -> !peer.id.equals(agent.id)).forEach(agent::follow));
-        present.forEach(this::poll);
-        CellView view = CellView.of(gate.cell(cell).orElseThrow(), gate.policy(), nowNs);
-        planner.step(CellFacts.of(view), id -> Optional.empty(), nowNs);
-        conditions.next(view, Optional.of(planner), Risks.NONE);
-        conditions.changes();
+        present.forEach(this::pollStatus);
+        present.forEach(this::pollCatalog);
+        plan();
     }
 
-    private void poll(Agent agent) {
+    private CellPicture plan() {
+        CellView view = CellView.of(gate.cell(cell).orElseThrow(), gate.policy(), nowNs);
+        planner.step(CellFacts.of(view), id -> Optional.empty(), nowNs);
+        conditions.changes();
+        return conditions.next(view, Optional.of(planner), Risks.NONE);
+    }
+
+    private void pollStatus(Agent agent) {
         List<OwnVms.OwnVm> own = agent.running.stream()
                 .map(vm -> new OwnVms.OwnVm(vm, name(vm), 1, "running"))
                 .toList();
         AgentStatus status = with(Objects.requireNonNull(statuses.get(agent.id)), new OwnVms(own, true));
         var seen = new GateObservation.StatusSeen(cell, agent.id, new AgentReport.Answered(status, nowNs, nowNs));
         gate = StartGate.step(gate, seen, nowNs).next();
+    }
+
+    private void pollCatalog(Agent agent) {
         var survey = new RecoveryCalls.Survey(List.of(), List.of());
         var capacity = new RecoveryCalls.Capacity("", 1 << 20, 1 << 20, List.of(), List.of(), survey);
         do {

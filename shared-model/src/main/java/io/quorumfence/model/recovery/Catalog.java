@@ -66,7 +66,7 @@ public final class Catalog {
     private final Set<VmId> withCopies = new TreeSet<>();
     private final Map<VmId, Long> deletedAt = new HashMap<>();
     private final Set<VmId> oldestDeleted =
-            new TreeSet<>(Comparator.<VmId, Long>comparing(deletedAt::get).thenComparing(vm -> vm));
+            new TreeSet<>(Comparator.<VmId>comparingLong(vm -> deletedAt.getOrDefault(vm, 0L)).thenComparing(vm -> vm));
     private final Map<HostId, NavigableSet<Change>> changesByHost = new HashMap<>();
     private final Consumer<VmId> ended;
     private long forgotAt;

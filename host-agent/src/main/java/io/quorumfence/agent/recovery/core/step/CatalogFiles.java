@@ -31,11 +31,17 @@ public final class CatalogFiles {
     public static final String COPIES = "local-definitions";
 
     private static final String PROGRESS = "progress.json";
+
+    /** Lists the VMs as of the last time that some were forgotten. A lost file must not pass for a forgotten VM. */
+    public static final String KEPT = "kept-vms";
+
     private static final long RETRY_NS = 10 * Agenda.SECOND;
     private static final Pattern OF_A_VM =
             Pattern.compile("(?:vm|policy|origin)-(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})\\.json");
 
     public record Copies(List<LocalCopy> copies) {}
+
+    public record Kept(List<VmId> vms) {}
 
     private final Agenda agenda;
     private final RecoveryCore core;
@@ -71,8 +77,8 @@ public final class CatalogFiles {
                 new HostCommand.ListCatalog(),
                 names -> {
                     onDisk.addAll(names);
-                    Comparator<String> order =
-                            Comparator.comparing(name -> name.equals(COPIES) ? 0 : name.equals(PROGRESS) ? 2 : 1);
+                    Comparator<String> order = Comparator.comparing(
+                            name -> name.equals(COPIES) ? -2 : List.of(KEPT, PROGRESS).indexOf(name));
                     load(names.stream().sorted(order).toList(), done, failed);
                 },
                 failed);
@@ -104,6 +110,8 @@ public final class CatalogFiles {
         isWhole &= content.isPresent() || name.equals(COPIES);
         if (content.orElse(null) instanceof Copies file) {
             core.remember(file.copies);
+        } else if (content.orElse(null) instanceof Kept file) {
+            isWhole &= file.vms.stream().allMatch(catalog::hasRow);
         } else if (content.orElse(null) instanceof Bundle bundle && (isWhole || !name.equals(PROGRESS))) {
             core.catalog().merge(bundle);
             if (!name.equals(PROGRESS)) {
@@ -140,6 +148,10 @@ public final class CatalogFiles {
             savedRevision = core.copiesRevision();
             files.put(COPIES, new Copies(core.copies()));
         }
+        List<Life> kept = lives.kept();
+        if (kept != null) {
+            files.put(KEPT, new Kept(kept.stream().map(Life::vm).toList()));
+        }
         // Written last, so that it goes only as far as the entries on the disk.
         long before = progress.sequence();
         Catalog.Lives forgotten = new Catalog.Lives(List.of(), lives.forgotten(), null);
@@ -148,7 +160,7 @@ public final class CatalogFiles {
             files.put(PROGRESS, new Bundle(List.of(), List.of(), List.of(), progress.since(0).sync()));
         }
         onDisk.addAll(files.keySet());
-        List<String> obsolete = lives.kept() == null
+        List<String> obsolete = kept == null
                 ? List.of()
                 : onDisk.stream().filter(this::isObsolete).toList();
         obsolete.forEach(onDisk::remove);
