@@ -16,7 +16,6 @@ import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.VmNames;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
@@ -232,18 +231,5 @@ public final class GateApi {
                 .putHeader("Content-Type", type)
                 .putHeader("Cache-Control", "no-store")
                 .end(body);
-    }
-
-    /** Every route, as method and path, for the test that compares them with the contract. */
-    static List<String> routes(Router router) {
-        return router.getRoutes().stream()
-                .filter(route -> route.getPath() != null && route.methods() != null)
-                .flatMap(route -> route.methods().stream().map(method -> name(method, route.getPath())))
-                .sorted()
-                .toList();
-    }
-
-    private static String name(HttpMethod method, String path) {
-        return method + " " + path.replaceAll(":([a-z]+)", "{$1}");
     }
 }

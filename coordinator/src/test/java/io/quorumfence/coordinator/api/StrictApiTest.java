@@ -195,7 +195,11 @@ class StrictApiTest {
             new CloudStackApi(Map.of()).mount(router);
             new NotificationApi(Map.of()).mount(router);
             new PageFiles().mount(router);
-            return GateApi.routes(access.protect(rig.vertx, router));
+            return access.protect(rig.vertx, router).getRoutes().stream()
+                    .filter(route -> route.getPath() != null && route.methods() != null)
+                    .flatMap(route -> route.methods().stream()
+                            .map(method -> method + " " + route.getPath().replaceAll(":([a-z]+)", "{$1}")))
+                    .toList();
         } finally {
             history.close();
         }

@@ -28,11 +28,6 @@ final class RecordReader {
     /** The large values of earlier lines, by their number ({@link Repeats}). */
     private final NavigableMap<Long, Object> repeated = new TreeMap<>();
 
-    /** Reads a line that stands alone. */
-    static <T> T read(JsonNode node, Class<T> type) {
-        return new RecordReader().next(node, type);
-    }
-
     /** Reads a line that may refer to those which this object has read before. */
     <T> T next(JsonNode node, Class<T> type) {
         return type.cast(read(node, (Type) type));

@@ -26,14 +26,14 @@ class RecordJsonTest {
     @MethodSource("events")
     void everyEventComesBackAsItWas(JournalEvent event) throws JacksonException {
         JsonNode data = data(new Line.Event(event, List.of(), 1, 2));
-        assertThat(RecordReader.read(data, JournalEvent.class)).isEqualTo(event);
+        assertThat(new RecordReader().next(data, JournalEvent.class)).isEqualTo(event);
     }
 
     @ParameterizedTest
     @MethodSource("observations")
     void everyObservationComesBackAsItWas(Observation observation) throws JacksonException {
         JsonNode data = data(new Line.Observed(observation, List.of(), 1, 2));
-        assertThat(RecordReader.read(data, Observation.class)).isEqualTo(observation);
+        assertThat(new RecordReader().next(data, Observation.class)).isEqualTo(observation);
     }
 
     @Test
@@ -51,13 +51,13 @@ class RecordJsonTest {
     void aFieldOfANewerVersionIsPassedOver() throws JacksonException {
         JsonNode data =
                 Line.Json.MAPPER.readTree("{\"type\":\"AlertCleared\",\"code\":\"x\",\"since\":\"a later version\"}");
-        assertThat(RecordReader.read(data, JournalEvent.class)).isEqualTo(new JournalEvent.AlertCleared("x"));
+        assertThat(new RecordReader().next(data, JournalEvent.class)).isEqualTo(new JournalEvent.AlertCleared("x"));
     }
 
     @Test
     void aMissingFieldIsAnErrorThatNamesIt() throws JacksonException {
         JsonNode data = Line.Json.MAPPER.readTree("{\"type\":\"AlertRaised\",\"code\":\"x\"}");
-        assertThatThrownBy(() -> RecordReader.read(data, JournalEvent.class))
+        assertThatThrownBy(() -> new RecordReader().next(data, JournalEvent.class))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("AlertRaised.text");
     }
@@ -65,7 +65,7 @@ class RecordJsonTest {
     @Test
     void aTypeOfANewerVersionIsKnownAsSuch() throws JacksonException {
         JsonNode data = Line.Json.MAPPER.readTree("{\"type\":\"MoonSeen\"}");
-        assertThatThrownBy(() -> RecordReader.read(data, JournalEvent.class))
+        assertThatThrownBy(() -> new RecordReader().next(data, JournalEvent.class))
                 .isInstanceOf(RecordReader.UnknownName.class);
     }
 

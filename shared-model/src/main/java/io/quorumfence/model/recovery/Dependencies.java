@@ -25,10 +25,6 @@ public final class Dependencies {
     private final Function<String, List<VmEntry>> unstarted;
     private final Function<String, List<VmEntry>> deleted;
 
-    Dependencies(List<VmEntry> entries, Function<VmEntry, VmPolicy> policies) {
-        this(entries, policies, word -> List.of(), word -> List.of());
-    }
-
     /**
      * @param unstarted finds the VMs that have never run, by name or UUID
      * @param deleted finds the tombstones, which are not among the entries

@@ -30,10 +30,6 @@ public record Sighting(Beat latest, Optional<Beat> joined, long joinedSinceNs, b
                 lived ? readEndNs : Timing.NEVER);
     }
 
-    Sighting read(Beat beat, long readEndNs) {
-        return read(beat, readEndNs, readEndNs);
-    }
-
     /**
      * A beat that began more than its lease before the read, as after a stall, shows no life at the time of the read.
      *

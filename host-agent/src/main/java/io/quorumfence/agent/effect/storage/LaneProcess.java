@@ -36,12 +36,11 @@ final class LaneProcess implements StorageLink {
         requests = process.getOutputStream();
     }
 
-    /** Starts the process; that it could not take its lock shows in the first {@link #run}. */
-    static LaneProcess start(Path program, Path lock, StorageSpec storage) throws LaneGoneException {
-        return start(program, lock, storage, List.of());
-    }
-
-    /** @param writers see {@link StorageLink#open} */
+    /**
+     * Starts the process; that it could not take its lock shows in the first {@link #run}.
+     *
+     * @param writers see {@link StorageLink#open}
+     */
     static LaneProcess start(Path program, Path lock, StorageSpec storage, List<String> writers)
             throws LaneGoneException {
         List<String> command = new ArrayList<>(

@@ -21,7 +21,7 @@ class SightingTest {
 
     @Test
     void aLatchedBeatIsNoSignOfLifeButEndsTheTimeInWhichItMayHaveRenewed() {
-        Sighting seen = Sighting.first(beat(LIFE, HostPhase.JOINED, 1), 5).read(beat(LIFE, HostPhase.LATCHED, 40), 24);
+        Sighting seen = Sighting.first(beat(LIFE, HostPhase.JOINED, 1), 5).read(beat(LIFE, HostPhase.LATCHED, 40), 24, 24);
         assertThat(seen.seenNs(LIFE)).isEqualTo(5);
         assertThat(seen.renewedBeforeNs(LIFE)).isEqualTo(24);
     }
@@ -29,21 +29,21 @@ class SightingTest {
     @Test
     void laterLatchedBeatsDoNotPutAProofOff() {
         Sighting seen =
-                Sighting.first(beat(LIFE, HostPhase.LATCHED, 40), 24).read(beat(LIFE, HostPhase.LATCHED, 41), 30);
+                Sighting.first(beat(LIFE, HostPhase.LATCHED, 40), 24).read(beat(LIFE, HostPhase.LATCHED, 41), 30, 30);
         assertThat(seen.renewedBeforeNs(LIFE)).isEqualTo(24);
         assertThat(seen.seenNs(LIFE)).isEqualTo(Timing.NEVER);
     }
 
     @Test
     void aLifeOnItsWayInHasRenewedNothing() {
-        Sighting seen = Sighting.first(beat(LIFE, HostPhase.JOINED, 1), 5).read(beat(NEXT, HostPhase.JOINING, 2), 9);
+        Sighting seen = Sighting.first(beat(LIFE, HostPhase.JOINED, 1), 5).read(beat(NEXT, HostPhase.JOINING, 2), 9, 9);
         assertThat(seen.renewedBeforeNs(LIFE)).isEqualTo(5);
         assertThat(seen.renewedBeforeNs(new Incarnation(7, new UUID(0, 1)))).isEqualTo(Timing.NEVER);
     }
 
     @Test
     void aLowerBeatIsNeverAChange() {
-        Sighting seen = Sighting.first(beat(LIFE, HostPhase.JOINED, 9), 5).read(beat(LIFE, HostPhase.LATCHED, 8), 24);
+        Sighting seen = Sighting.first(beat(LIFE, HostPhase.JOINED, 9), 5).read(beat(LIFE, HostPhase.LATCHED, 8), 24, 24);
         assertThat(seen.renewedBeforeNs(LIFE)).isEqualTo(5);
     }
 

@@ -7,6 +7,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.wire.Layout;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,7 +51,7 @@ class LaneHeapTest {
             StorageSpec storage = new StorageSpec(
                     new StorageId("s1"), directory.resolve("storage").toString(), Optional.empty());
             try (LaneProcess lane =
-                    LaneProcess.start(Path.of(words[0]).resolve("qf-lane"), directory.resolve("lock"), storage)) {
+                    LaneProcess.start(Path.of(words[0]).resolve("qf-lane"), directory.resolve("lock"), storage, List.of())) {
                 LaneReply reply = lane.run(LaneOp.read(new Layout.Range(0, BYTES)));
                 System.out.print("read " + reply.reads().get(0).remaining());
             }

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,7 +134,7 @@ class OldMarkTest {
                 throw new IllegalStateException(e);
             }
         });
-        try (LaneProcess process = LaneProcess.start(scope.program(), scope.lock(), scope.storage())) {
+        try (LaneProcess process = LaneProcess.start(scope.program(), scope.lock(), scope.storage(), List.of())) {
             assertThatThrownBy(() -> opening.open(process))
                     .isInstanceOf(LaneShutException.class)
                     .hasMessageStartingWith("came back old, as host h1 noticed");
