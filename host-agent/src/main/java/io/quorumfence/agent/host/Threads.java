@@ -1,5 +1,6 @@
 package io.quorumfence.agent.host;
 
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -30,6 +31,18 @@ public final class Threads {
         Thread thread = daemon(name, work);
         thread.start();
         return thread;
+    }
+
+    /** Runs the work on the calling thread, with a pause after each run, until that thread is interrupted. */
+    public static void repeat(Duration pause, Runnable work) {
+        try {
+            while (true) {
+                work.run();
+                Thread.sleep(pause.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Runs work that may hang on a new thread, so that the caller can stop waiting for it. */

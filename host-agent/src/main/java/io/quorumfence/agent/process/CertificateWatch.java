@@ -20,18 +20,9 @@ public final class CertificateWatch {
     private CertificateWatch() {}
 
     static void start(AgentConfig.Security security, HostId host, Consumer<Observation> inbox) {
-        Threads.start("certificates", () -> watch(security, host, inbox));
-    }
-
-    private static void watch(AgentConfig.Security security, HostId host, Consumer<Observation> inbox) {
-        try {
-            while (true) {
-                inbox.accept(new CertificatesRead(trouble(security, host)));
-                Thread.sleep(EVERY.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.start(
+                "certificates",
+                () -> Threads.repeat(EVERY, () -> inbox.accept(new CertificatesRead(trouble(security, host)))));
     }
 
     /** Empty when all is well. What an agent could not start with counts, too: this one may have to. */

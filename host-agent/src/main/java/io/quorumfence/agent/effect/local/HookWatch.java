@@ -3,11 +3,12 @@ package io.quorumfence.agent.effect.local;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Tells the core when libvirt stops or resumes calling the hook. Has its own thread, since a disk may hang. */
 public final class HookWatch implements Runnable {
-    private static final long EVERY_MS = 2_000;
+    private static final Duration EVERY = Duration.ofSeconds(2);
 
     private final HookPlace place;
     private final Consumer<Observation> inbox;
@@ -24,14 +25,7 @@ public final class HookWatch implements Runnable {
 
     @Override
     public void run() {
-        try {
-            while (true) {
-                check();
-                Thread.sleep(EVERY_MS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.repeat(EVERY, this::check);
     }
 
     void check() {

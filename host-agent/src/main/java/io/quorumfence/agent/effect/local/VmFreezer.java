@@ -10,6 +10,7 @@ import io.quorumfence.model.observation.Observation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -35,21 +36,13 @@ public final class VmFreezer implements AutoCloseable {
 
     /** Reports the obstacle now and whenever it has changed. */
     public void watch(Supplier<Optional<String>> obstacle, Duration period) {
-        checks.execute(() -> {
-            FreezeChecked told = null;
-            try {
-                while (true) {
-                    FreezeChecked found = new FreezeChecked(obstacle.get().orElse(""));
-                    if (!found.equals(told)) {
-                        inbox.accept(found);
-                        told = found;
-                    }
-                    Thread.sleep(period.toMillis());
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+        AtomicReference<String> told = new AtomicReference<>();
+        checks.execute(() -> Threads.repeat(period, () -> {
+            String found = obstacle.get().orElse("");
+            if (!found.equals(told.getAndSet(found))) {
+                inbox.accept(new FreezeChecked(found));
             }
-        });
+        }));
     }
 
     public void freeze(LocalCommand.FreezeVms command) {
