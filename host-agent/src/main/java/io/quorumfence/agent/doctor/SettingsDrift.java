@@ -40,7 +40,8 @@ public final class SettingsDrift {
         return settings;
     }
 
-    private static String normal(String value) {
+    /** One spelling for each switch and duration. */
+    public static String normal(String value) {
         return switch (value) {
             case "true" -> "on";
             case "false" -> "off";

@@ -1,6 +1,6 @@
 package io.quorumfence.agent.setup;
 
-import io.quorumfence.config.DurationText;
+import io.quorumfence.agent.doctor.SettingsDrift;
 import io.quorumfence.yaml.YamlSyntaxException;
 import io.quorumfence.yaml.YamlValue;
 import java.util.ArrayList;
@@ -145,12 +145,7 @@ record Settings(Map<String, Object> tree) {
     }
 
     private static String spelled(Object value) {
-        String text = String.valueOf(value);
-        return switch (text) {
-            case "true" -> "on";
-            case "false" -> "off";
-            default -> DurationText.read(text).map(DurationText::of).orElse(text);
-        };
+        return SettingsDrift.normal(String.valueOf(value));
     }
 
     /** Without the values, which may hold a webhook's secret. */
