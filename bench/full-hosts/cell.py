@@ -16,6 +16,10 @@ from typing import Any, TypeVar
 HOSTS = ["h1", "h2", "h3"]
 COORDINATORS = ["coord1", "coord2", "coord3"]
 NAME = "fullhosts"
+# The agent's unit puts it before libvirt and the VMs. A lab starts them all with that priority, and the kernel may give
+# each session an equal share besides.
+AGENT_FIRST = "[ ! -e /proc/self/autogroup ] || echo -10 >/proc/self/autogroup"
+VMS_LAST = "renice 0 -p $(ls /proc/$(cat /run/libvirtd.pid)/task) >/dev/null"
 Figures = dict[str, Any]
 T = TypeVar("T")
 R = TypeVar("R")
@@ -123,8 +127,9 @@ class Cell:
                  "-cp", self.class_path("host-agent"), main, "--config", "/etc/quorumfence/agent.yaml"]
         for host in HOSTS:
             (self.lab / f"boxes/{host}/ctl/agent-command").write_text(
-                f'#!/bin/sh\nexport QF_NATIVE={shlex.quote(str(self.native))}\nexec {shlex.join(agent)} "$@"\n')
-            self.bridge(host)
+                f'#!/bin/sh\nexport QF_NATIVE={shlex.quote(str(self.native))}\n{AGENT_FIRST}\n'
+                f'exec {shlex.join(agent)} "$@"\n')
+            self.prepare(host)
         each(self.end_jvm, HOSTS + COORDINATORS)
         for one in COORDINATORS:
             (self.lab / one / "coordinator.pid").write_text(self.box(
@@ -133,7 +138,8 @@ class Cell:
                 "io.quorumfence.coordinator.app.CoordinatorMain", "--config", self.lab / one / "coordinator.yaml"))
         self.await_hosts()
 
-    def bridge(self, host: str) -> None:
+    def prepare(self, host: str) -> None:
+        self.inside(host, VMS_LAST)
         self.inside(host, "ip link add br0 up type bridge; ip link add up0 up master br0 type veth peer name up1;"
                           " ip link set up1 up")
 
@@ -156,8 +162,8 @@ class Cell:
     def power_on(self, host: str) -> None:
         if not self.is_on(host):
             self.box("power-on", host)
-            self.bridge(host)
             until("libvirt answers", (self.lab / f"boxes/{host}/ctl/libvirt-up").exists, 60)
+            self.prepare(host)
 
     def start_profile(self, group: str) -> None:
         self.jcmd(group, "JFR.start", "name=bench", "settings=profile")

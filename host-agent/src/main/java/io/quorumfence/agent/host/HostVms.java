@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The one view of this host's libvirt that recovery, the disk watch and the health watch share. Fencing has its own.
@@ -23,9 +24,10 @@ import java.util.function.ToLongFunction;
 public final class HostVms implements AutoCloseable {
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long RECENT_NS = 3 * SECOND_NS / 2;
+    private static final long RECENT_NS = 5 * SECOND_NS / 2;
     /** No definition is read again without a reason before it is this old. */
     private static final long KEPT_NS = 3 * SECOND_NS;
+    private static final int REPAIRS_MAX = 3;
     /** Thousands of stopped VMs must not delay the repair of the running ones. */
     private static final int INACTIVE_SLOWDOWN = 10;
 
@@ -97,10 +99,10 @@ public final class HostVms implements AutoCloseable {
         });
     }
 
-    /** The latest snapshot if it is from the last second or so, or else a new one. */
+    /** The latest snapshot if it is from the last two seconds or so and no event has followed, or else a new one. */
     public Snapshot recent() throws IOException {
         Snapshot known = latest;
-        return System.nanoTime() - known.begunNs < RECENT_NS ? known : look();
+        return System.nanoTime() - known.begunNs < RECENT_NS && stale.isEmpty() ? known : look();
     }
 
     /** A snapshot that began after this call. It blocks without a limit, also while a hook runs. */
@@ -129,14 +131,14 @@ public final class HostVms implements AutoCloseable {
     }
 
     private void repair(long nowNs) {
-        if (nowNs - repairedNs >= SECOND_NS * 9 / 10) {
-            repairedNs = nowNs;
-            ToLongFunction<Vm> age = vm -> (nowNs - vm.readNs) / (vm.isActive() ? 1 : INACTIVE_SLOWDOWN);
-            latest.vms.values().stream()
-                    .max(Comparator.comparingLong(age))
-                    .filter(oldest -> age.applyAsLong(oldest) >= KEPT_NS)
-                    .ifPresent(oldest -> invalidate(oldest.status.vm()));
-        }
+        long due = (nowNs - repairedNs) / SECOND_NS;
+        repairedNs += due * SECOND_NS;
+        ToLongFunction<Vm> age = vm -> (nowNs - vm.readNs) / (vm.isActive() ? 1 : INACTIVE_SLOWDOWN);
+        (due == 0 ? Stream.<Vm>empty() : latest.vms.values().stream())
+                .filter(vm -> age.applyAsLong(vm) >= KEPT_NS)
+                .sorted(Comparator.comparingLong(age).reversed())
+                .limit(Math.min(due, REPAIRS_MAX))
+                .forEach(oldest -> invalidate(oldest.status.vm()));
     }
 
     private Map<VmId, Vm> read(Map<DomainHandle, DomainStatus> domains, long begunNs) {

@@ -36,6 +36,8 @@ final class RecoveryRunner implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryRunner.class);
 
+    private static final Call.Failure NO_ADAPTER = Call.Failure.of("recovery has not started completely");
+
     /** Carries out one kind of command. */
     interface Adapter<C, R> {
         R carryOut(C command) throws Exception;
@@ -176,6 +178,9 @@ final class RecoveryRunner implements Runnable {
     private void step(HostInput input) {
         List<Call<?>> calls = recovery.step(input, cell, System.nanoTime());
         published = recovery.published();
-        calls.forEach(call -> Objects.requireNonNull(adapters.get(call.command().getClass())).accept(call));
+        for (Call<?> call : calls) {
+            adapters.getOrDefault(call.command().getClass(), any -> tell(any.failed(NO_ADAPTER)))
+                    .accept(call);
+        }
     }
 }

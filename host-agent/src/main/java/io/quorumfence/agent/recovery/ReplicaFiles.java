@@ -49,7 +49,9 @@ final class ReplicaFiles {
 
     static void write(Path file, Record content) throws IOException {
         try {
-            DurableFiles.replace(file, Json.encode(Messages.toMap(content)));
+            // One temporary name for a directory, so that an interrupted write leaves no definition behind for good.
+            Path fresh = file.resolveSibling("entry.new");
+            DurableFiles.rename(DurableFiles.write(fresh, Json.encode(Messages.toMap(content)), DurableFiles.PRIVATE), file);
         } catch (IOException e) {
             throw new IOException(file + ": " + Causes.of(e), e);
         }

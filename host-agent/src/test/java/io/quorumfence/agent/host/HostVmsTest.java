@@ -49,7 +49,7 @@ class HostVmsTest {
 
             assertThat(next.vms()).hasSize(91);
             assertThat(next.vms().values().stream().filter(vm -> vm.readNs() == next.begunNs()))
-                    .hasSizeBetween(1, 2)
+                    .hasSizeBetween(1, 4)
                     .anyMatch(vm -> vm.name().equals("v7") && vm.status().state() == DomainStatus.State.PAUSED);
             owner.disconnect();
         }

@@ -87,7 +87,7 @@ final class Replica {
             learn.entries().forEach(entry -> names.put(entry.vm(), entry.profile().name()));
             return Optional.of(HostCommand.Done.DONE);
         } else if (command instanceof HostCommand.ReportBug report) {
-            throw report.bug();
+            throw new IllegalStateException(report.bug());
         }
         return Optional.empty();
     }

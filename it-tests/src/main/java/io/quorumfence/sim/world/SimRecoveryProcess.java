@@ -55,7 +55,7 @@ final class SimRecoveryProcess {
         run(HostCommand.Log.class, log -> host.note(log.text()));
         run(HostCommand.LearnNames.class, names -> {});
         run(HostCommand.ReportBug.class, report -> {
-            throw report.bug();
+            throw new IllegalStateException(report.bug());
         });
         hypervisor = new SimHypervisor(this, recovery);
         feeds = new SimFeeds(this, recovery);

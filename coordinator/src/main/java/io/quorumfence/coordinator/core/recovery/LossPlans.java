@@ -84,7 +84,9 @@ final class LossPlans {
                 .filter(host -> now.facts.host(host).health() != CellFacts.Health.GONE)
                 .toList();
         plans.keySet().retainAll(living);
-        if (now.nowNs >= nextPlansNs) {
+        // A host that its starts slow down would seem lost too, and all VMs at risk.
+        boolean isBlurred = !now.placer.recent.busy().isEmpty() && living.stream().anyMatch(now.placer::isLate);
+        if (now.nowNs >= nextPlansNs && !isBlurred) {
             nextPlansNs = now.nowNs + PAUSE_NS;
             int affordable = ENTRIES_PER_STEP / Math.max(1, now.catalog.wanted().size());
             living.stream()

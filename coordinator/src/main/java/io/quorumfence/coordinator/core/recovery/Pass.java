@@ -223,6 +223,14 @@ final class Pass {
                     entry, Phase.LEFT_ALONE, RecoveryRefusal.RESTART_OFF.code(), "its policy turns restarts off"));
         }
         Optional<Machine.Hold> hold = isStoppedAndRequested(entry) ? Optional.empty() : holds.of(entry);
+        // The beats of a host that has just started the VM may be quicker than its report.
+        Optional<HostId> sender = hold.filter(any -> any.code().equals(Machine.Hold.BEHIND))
+                .flatMap(any -> catalog.isBehind(entry.vm()))
+                .filter(placer.recent.busy()::contains);
+        if (sender.isPresent()) {
+            return Optional.of(VmOutlook.of(
+                    entry, Phase.WAITING, StartRefusal.THROTTLED.code(), "it waits for " + sender.get() + " to answer"));
+        }
         if (hold.isPresent()) {
             return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), holds.explained(hold.get(), entry)));
         }

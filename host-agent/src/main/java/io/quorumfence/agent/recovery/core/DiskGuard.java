@@ -65,6 +65,7 @@ public final class DiskGuard {
     private final Map<VmId, Long> releasedNs = new HashMap<>();
     private final Map<HostId, List<VmEntry>> startsOfPeers = new TreeMap<>();
     private RefusalStreak streak = RefusalStreak.NONE;
+    private long comparedAt = -1;
 
     DiskGuard(HostId self, UUID bootId, HostCatalog catalog, VmTracker tracker, Jobs jobs) {
         this.self = self;
@@ -195,6 +196,10 @@ public final class DiskGuard {
                 .removeIf(
                         end -> end.getValue() < scan.begunNs() && !scan.ended().containsKey(end.getKey()));
         announce();
+        if (comparedAt == catalog.entries().sequence()) {
+            return;
+        }
+        comparedAt = catalog.entries().sequence();
         new TreeSet<>(scan.active().keySet())
                 .forEach(vm -> catalog.find(vm)
                         .filter(known -> tracker.runsHere(known.entry()) && isOvertaken(known.entry()))

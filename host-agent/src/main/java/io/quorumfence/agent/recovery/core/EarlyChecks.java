@@ -22,7 +22,7 @@ public final class EarlyChecks<T> {
     private static final long VALID_NS = TimeUnit.SECONDS.toNanos(30);
     private static final int AT_ONCE = 64;
 
-    private record Begun<T>(String request, VmEntry entry, long sinceNs, T handle) {}
+    private record Begun<T>(PermitBasis basis, VmEntry entry, long sinceNs, T handle) {}
 
     private final HostId self;
     private final Map<VmId, Begun<T>> begun = new HashMap<>();
@@ -32,7 +32,7 @@ public final class EarlyChecks<T> {
     }
 
     /**
-     * Takes a request for a permit that has reached this agent.
+     * Takes a request for a permit that has reached this agent. Those of several coordinators share one check.
      *
      * @param begin starts the check, and does not wait for it
      */
@@ -40,7 +40,7 @@ public final class EarlyChecks<T> {
         begun.values()
                 .removeIf(one -> nowNs - one.sinceNs() > VALID_NS
                         || (one.entry().vm().equals(asked.vm())
-                                && !one.request().equals(asked.requestId())));
+                                && !one.basis().equals(asked.basis())));
         if (RecoveryCalls.isDirect(asked.requestId())
                 && asked.destination().equals(self)
                 && asked.basis() instanceof PermitBasis.ProvenClaim proof
@@ -51,7 +51,7 @@ public final class EarlyChecks<T> {
                     .ifPresent(entry -> starter.checkOf(entry, Optional.of(proof.token()))
                             .map(begin)
                             .ifPresent(handle ->
-                                    begun.put(asked.vm(), new Begun<>(asked.requestId(), entry, nowNs, handle))));
+                                    begun.put(asked.vm(), new Begun<>(proof, entry, nowNs, handle))));
         }
     }
 

@@ -140,7 +140,7 @@ record Backups(Path root, Path spare) {
             }
             Files.delete(directory);
         } catch (IOException e) {
-            LOG.warn("The incomplete or old backup in {} cannot be deleted: {}", directory, Causes.of(e));
+            LOG.warn("The backup in {} is incomplete or old, and cannot be deleted: {}", directory, Causes.of(e));
         }
     }
 }

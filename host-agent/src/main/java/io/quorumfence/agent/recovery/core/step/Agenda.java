@@ -48,7 +48,7 @@ final class Agenda {
     private boolean isDue(Wait wait) {
         try {
             return nowNs - wait.untilNs >= 0 || wait.condition.getAsBoolean();
-        } catch (RuntimeException bug) {
+        } catch (RuntimeException | LinkageError | StackOverflowError bug) {
             issue(new HostCommand.ReportBug(bug));
             return false;
         }
@@ -57,7 +57,7 @@ final class Agenda {
     private void guarded(Runnable work) {
         try {
             work.run();
-        } catch (RuntimeException bug) {
+        } catch (RuntimeException | LinkageError | StackOverflowError bug) {
             issue(new HostCommand.ReportBug(bug));
         }
     }
@@ -114,16 +114,19 @@ final class Agenda {
         issue(new HostCommand.Reply(() -> caller.answer(answer)));
     }
 
-    /** As {@link #await}, for work that answers the caller. If that throws, the caller does not wait in vain. */
+    /** As {@link #await}, for work that answers the caller. */
     void serve(HostInput.Caller<?> caller, BooleanSupplier condition, long limitNs, Runnable work) {
-        await(condition, limitNs, () -> {
-            try {
-                work.run();
-            } catch (RuntimeException bug) {
-                failing(caller).accept(Failure.of("recovery has failed; see the agent's log"));
-                throw bug;
-            }
-        });
+        await(condition, limitNs, () -> orElse(work, failing(caller)));
+    }
+
+    /** Work that throws goes on as after a failure, so that no bug ends a loop or leaves a caller waiting. */
+    static void orElse(Runnable work, Consumer<Failure> failed) {
+        try {
+            work.run();
+        } catch (RuntimeException | LinkageError | StackOverflowError bug) {
+            failed.accept(Failure.of(String.valueOf(bug.getMessage())));
+            throw bug;
+        }
     }
 
     Consumer<Failure> failing(HostInput.Caller<?> caller) {

@@ -34,16 +34,8 @@ public final class Call<R> {
         return command;
     }
 
-    /** Work that cannot use the result goes on as after a failure, so that no loop ends with a bug. */
     public HostInput succeeded(R result) {
-        return new HostInput.Ended(() -> {
-            try {
-                done.accept(result);
-            } catch (RuntimeException bug) {
-                failed.accept(Failure.of(String.valueOf(bug.getMessage())));
-                throw bug;
-            }
-        });
+        return new HostInput.Ended(() -> Agenda.orElse(() -> done.accept(result), failed));
     }
 
     public HostInput failed(Failure failure) {

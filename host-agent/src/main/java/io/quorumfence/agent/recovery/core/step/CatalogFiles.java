@@ -53,6 +53,7 @@ public final class CatalogFiles {
 
     private Catalog progress = new Catalog();
     private boolean isWhole;
+    private boolean hasKept;
     private long pagesRead;
     private long saved;
     private long savedRevision;
@@ -70,7 +71,9 @@ public final class CatalogFiles {
             agenda.after(RETRY_NS, () -> keep(done));
         };
         progress = new Catalog();
+        loaded = new HashMap<>();
         isWhole = true;
+        hasKept = false;
         saved = 0;
         savedRevision = 0;
         agenda.issue(
@@ -111,8 +114,9 @@ public final class CatalogFiles {
         if (content.orElse(null) instanceof Copies file) {
             core.remember(file.copies);
         } else if (content.orElse(null) instanceof Kept file) {
+            hasKept = true;
             isWhole &= file.vms.stream().allMatch(catalog::hasRow);
-        } else if (content.orElse(null) instanceof Bundle bundle && (isWhole || !name.equals(PROGRESS))) {
+        } else if (content.orElse(null) instanceof Bundle bundle && (!name.equals(PROGRESS) || isTrue(bundle))) {
             core.catalog().merge(bundle);
             if (!name.equals(PROGRESS)) {
                 loaded.put(name, bundle);
@@ -120,6 +124,12 @@ public final class CatalogFiles {
                 progress.merge(bundle.sync());
             }
         }
+    }
+
+    /** Whether the disk has all that this file of progress claims. */
+    private boolean isTrue(Bundle claims) {
+        Catalog.Lives lives = claims.sync() == null ? null : claims.sync().lives();
+        return isWhole && (hasKept || lives == null || lives.forgotten().isEmpty());
     }
 
     private void saveChanges(Consumer<Call.Failure> failed) {

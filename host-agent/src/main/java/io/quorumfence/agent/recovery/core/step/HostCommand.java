@@ -44,7 +44,7 @@ public sealed interface HostCommand<R> {
     record Log(boolean isWarning, String text) implements HostCommand<Done> {}
 
     /** A step has thrown this. Recovery goes on. */
-    record ReportBug(RuntimeException bug) implements HostCommand<Done> {}
+    record ReportBug(Throwable bug) implements HostCommand<Done> {}
 
     /** Hands an answer to a {@link HostInput.Caller}. */
     record Reply(Runnable delivery) implements HostCommand<Done> {}

@@ -15,10 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Scans the hypervisor each second and after its events, and carries out what each scan calls for. */
+/** Scans the hypervisor after its events and every second or two, and carries out what each scan calls for. */
 final class Scans {
 
     private static final long IDLE_NS = 950 * Agenda.MILLI;
+    /** A scan's cost grows with the VMs, and so does the pause, to two seconds. Events end it. */
+    private static final int IDLE_VMS = 10;
+
+    private static final long IDLE_STEP_NS = 125 * Agenda.MILLI;
     private static final long REST_NS = 50 * Agenda.MILLI;
     private static final long CRASHES_NS = 2 * Agenda.SECOND;
     private static final long RETRY_NS = 10 * Agenda.SECOND;
@@ -29,6 +33,7 @@ final class Scans {
     /** The actions that scans repeat, while they are under way or must not begin again. */
     private final Set<HostAction> resting = new HashSet<>();
 
+    private long idleNs = IDLE_NS;
     private boolean isPrepared;
     private boolean isWatching;
     private boolean isWanted;
@@ -101,12 +106,17 @@ final class Scans {
         Runnable next = () -> {
             // A burst of events must not keep libvirt busy with listings.
             long restNs = Math.min(Agenda.SECOND, REST_NS + 4 * (agenda.nowNs - begunNs));
-            agenda.after(restNs, () -> agenda.await(() -> isWanted, IDLE_NS, () -> scan(scanned)));
+            agenda.after(restNs, () -> agenda.await(() -> isWanted, idleNs, () -> scan(scanned)));
         };
         Consumer<Call.Failure> failed = why -> {
             next.run();
             failed("cannot list its VMs: " + why.why());
         };
+        Agenda.orElse(() -> list(scanned, next, failed), failed);
+    }
+
+    private void list(Runnable scanned, Runnable next, Consumer<Call.Failure> failed) {
+        long begunNs = agenda.nowNs;
         Scan.Cell cell = agenda.cell();
         Map<VmId, String> expected = core.expected();
         changed.addAll(core.inquiries().takeNew());
@@ -140,6 +150,7 @@ final class Scans {
 
     private void scanned(Scan scan) {
         core.scanned(scan, agenda.nowNs).forEach(this::carryOut);
+        idleNs = IDLE_NS + Math.min(Agenda.SECOND, scan.active().size() / IDLE_VMS * IDLE_STEP_NS);
         scannedFromNs = scan.begunNs();
         answeredNs = agenda.nowNs;
         failure = "";
@@ -179,11 +190,12 @@ final class Scans {
             apply(action, restore.vm(), "apply the autostart and snapshots", why -> checkBackups(restore.vm()));
         } else if (action instanceof HostAction.Receive receive) {
             VmId vm = receive.launch().vm();
-            apply(action, vm, "define the stopped copy", why -> {
-                if (why.isEmpty()) {
-                    agenda.info("The stopped VM " + vm + " is now defined on this host, as an operator has asked.");
-                }
-                core.inquiries().received(vm, why, agenda.nowNs);
+            agenda.attempt(new HostCommand.Apply(action), why -> {
+                why.ifPresentOrElse(
+                        one -> agenda.warn("Recovery cannot define the stopped VM " + vm + " on this host: " + one.why()),
+                        () -> agenda.info("The stopped VM " + vm + " is now defined on this host, as an operator has asked."));
+                refresh(vm);
+                core.inquiries().received(vm, why.map(Call.Failure::why), agenda.nowNs);
             });
         } else if (action instanceof HostAction.RemoveDefinition old) {
             if (!resting.contains(action)) {

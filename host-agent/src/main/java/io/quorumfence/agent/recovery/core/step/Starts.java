@@ -66,7 +66,7 @@ final class Starts {
             agenda.await(
                     () -> check.found != null || check.failure != null,
                     CHECK_S * Agenda.SECOND,
-                    () -> next.accept(checked(order, check)));
+                    () -> Agenda.orElse(() -> next.accept(checked(order, check)), refused));
         } else if (step instanceof StartStep.Redeem redeem) {
             agenda.after(redeem.afterNs(), () -> agenda.issue(
                     new HostCommand.Redeem(order.permit(), order.vm()),
