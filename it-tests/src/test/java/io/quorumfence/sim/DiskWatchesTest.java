@@ -254,7 +254,11 @@ class DiskWatchesTest {
                 take(new DiskInput.PeerAnswered(
                         peer.id,
                         ask.question(),
-                        peer.core.answer(ask.question(), peer, new MemorySight(peer.availableMiB, peer.pools, hugeMiB, name -> 0), seconds * SECOND)));
+                        peer.core.answer(
+                                ask.question(),
+                                peer,
+                                new MemorySight(peer.availableMiB, peer.pools, hugeMiB, name -> 0),
+                                seconds * SECOND)));
             } else if (command instanceof DiskCommand.TellAgent tell
                     && tell.observation() instanceof LocalObservation.DiskLost lost) {
                 vms.stream().filter(vm -> vm.vm().equals(lost.vm())).forEach(stopped::add);

@@ -194,7 +194,8 @@ public final class TokenFile {
     private static void replace(Path file, List<String> lines) throws IOException {
         // The coordinator runs as another user, and the hashes reveal nothing.
         boolean exists = Files.exists(file);
-        String mode = exists ? PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) : DurableFiles.READABLE;
+        String mode =
+                exists ? PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) : DurableFiles.READABLE;
         Path next = Path.of(file + ".new");
         try {
             DurableFiles.write(next, String.join("\n", lines) + "\n", mode);

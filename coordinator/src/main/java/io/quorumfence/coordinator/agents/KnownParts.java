@@ -89,7 +89,8 @@ final class KnownParts {
                 return Optional.empty();
             }
             StatusParts.Own whole = (sent.rows() == null ? namedOwn : Optional.of(sent))
-                    .filter(own -> own.digest().equals(sent.digest()) && DIGEST.matcher(own.digest()).matches())
+                    .filter(own -> own.digest().equals(sent.digest())
+                            && DIGEST.matcher(own.digest()).matches())
                     .orElseThrow(() -> new UnreadableAnswer(MISSING));
             ownVms.put(host, whole);
             return Optional.ofNullable(whole.rows());

@@ -92,7 +92,9 @@ public final class StatusReader {
                 status.storages().stream().map(StatusReader::storage).toList(),
                 views,
                 new OwnVms(
-                        lists.own().orElse(status.vms()).stream().map(StatusReader::vm).toList(),
+                        lists.own().orElse(status.vms()).stream()
+                                .map(StatusReader::vm)
+                                .toList(),
                         status.vmsComplete(),
                         status.imageLockMs()),
                 status.record() == null ? null : record(status.record(), lists),

@@ -27,6 +27,7 @@ public final class HostVms implements AutoCloseable {
     private static final long RECENT_NS = 5 * SECOND_NS / 2;
     /** No definition is read again without a reason before it is this old. */
     private static final long KEPT_NS = 3 * SECOND_NS;
+
     private static final int REPAIRS_MAX = 3;
     /** Thousands of stopped VMs must not delay the repair of the running ones. */
     private static final int INACTIVE_SLOWDOWN = 10;
@@ -147,7 +148,8 @@ public final class HostVms implements AutoCloseable {
             Vm vm = latest.vms.get(domain.vm);
             if (stale.remove(domain.vm) || vm == null || !vm.status.equals(status)) {
                 boolean isNew = vm == null;
-                vm = new Vm(status, domain.name, status.id() < 0 ? "" : domain.xml().orElse(""), begunNs);
+                vm = new Vm(
+                        status, domain.name, status.id() < 0 ? "" : domain.xml().orElse(""), begunNs);
                 // Until this look has ended, a change of a new domain's files goes unnoticed.
                 if (vm.isActive() && (isNew || vm.xml.isEmpty())) {
                     invalidate(domain.vm);

@@ -151,7 +151,8 @@ public class LibvirtClient extends Connect {
                 DomainHandle domain = new DomainHandle(calls, record.getPointer(0));
                 Map<String, Long> stats = DomainHandle.numbers(
                         record.getPointer(Native.POINTER_SIZE), record.getInt(2L * Native.POINTER_SIZE));
-                DomainStatus.State state = DomainStatus.State.of(stats.getOrDefault("state.state", 0L).intValue());
+                DomainStatus.State state = DomainStatus.State.of(
+                        stats.getOrDefault("state.state", 0L).intValue());
                 int reason = stats.getOrDefault("state.reason", 0L).intValue();
                 found.put(domain, new DomainStatus(domain.vm, domain.id, state, reason));
             }

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.host;
 
-import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;

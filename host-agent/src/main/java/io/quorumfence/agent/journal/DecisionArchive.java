@@ -85,7 +85,8 @@ final class DecisionArchive {
         try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
             return lines.findFirst()
                     .flatMap(head -> Line.parse(head.getBytes(StandardCharsets.ISO_8859_1)))
-                    .filter(head -> wallMs - head.path(Line.WALL).asLong() > spec.keepDecisions().toMillis())
+                    .filter(head -> wallMs - head.path(Line.WALL).asLong()
+                            > spec.keepDecisions().toMillis())
                     .isPresent();
         }
     }
@@ -99,7 +100,9 @@ final class DecisionArchive {
                     decision.set("line", decision.remove(Line.SEQ));
                     decision.remove(List.of(Line.PREV, Line.TICKS));
                     Line times = new Line.Ticks(
-                            List.of(), decision.path(Line.NOW).asLong(), decision.path(Line.WALL).asLong());
+                            List.of(),
+                            decision.path(Line.NOW).asLong(),
+                            decision.path(Line.WALL).asLong());
                     byte[] content = Line.Json.MAPPER.writeValueAsBytes(decision);
                     writer.write(List.of(content), times, JournalWriter.Dropped.NONE, false);
                 }

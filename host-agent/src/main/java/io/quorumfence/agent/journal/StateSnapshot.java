@@ -142,7 +142,8 @@ final class StateSnapshot {
             case "UUID" -> UUID.fromString(text);
             case "Duration" -> Duration.parse(text);
             case "Optional" -> values(node).stream().findFirst();
-            case "OptionalLong" -> values(node).stream().mapToLong(Long.class::cast).findFirst();
+            case "OptionalLong" ->
+                values(node).stream().mapToLong(Long.class::cast).findFirst();
             case "long[]" -> values(node).stream().mapToLong(Long.class::cast).toArray();
             case "List" -> values(node);
             case "Set" -> new LinkedHashSet<>(values(node));
@@ -192,7 +193,9 @@ final class StateSnapshot {
         }
         if (blank == null) {
             RecordShape shape = RecordShape.of(type);
-            Object record = shape.make(shape.components().stream().map(one -> values.get(one.getName())).toArray());
+            Object record = shape.make(shape.components().stream()
+                    .map(one -> values.get(one.getName()))
+                    .toArray());
             objects.put(number, record);
             return record;
         }

@@ -441,11 +441,16 @@ public final class AgentProcess {
                 () -> {
                     AgentState state = requireLoop().state();
                     StatusMessage status = StatusReport.withoutRecord(
-                            state, local.clusterStatus(), ofCore -> ledger.withAges(alerts.with(ofCore)), clock.nowNs());
+                            state,
+                            local.clusterStatus(),
+                            ofCore -> ledger.withAges(alerts.with(ofCore)),
+                            clock.nowNs());
                     return new JsonObject(Messages.toMap(status.withImageLock(locks.keptMs())
                                     .withRedundancy(redundancy.latest())
                                     .ofThisProcess(isShuttingDown)))
-                            .put("record", AgentFacts.known(state).map(this::shown).orElse(null));
+                            .put(
+                                    "record",
+                                    AgentFacts.known(state).map(this::shown).orElse(null));
                 },
                 meters::scrape,
                 Map.of(

@@ -46,8 +46,8 @@ final class DiskWiring {
                                 vm -> recovery.hasLeft(vm, config.cell().host()),
                                 recovery.commitLimitMiB()),
                         recovery.hostDisks(),
- vms,
- recovery::hugeMiB),
+                        vms,
+                        recovery::hugeMiB),
                 PeerSettings.of(config.cell(), config.ports().http(), tls),
                 inbox);
     }

@@ -52,7 +52,7 @@ final class RecoveryWiring {
                                 ? new ProcessHypervisor(vms.program())
                                 : new LibvirtHypervisor(
                                         vms.uri(),
- view,
+                                        view,
                                         () -> AgentFacts.hookEnforces(loop.get().state()),
                                         changed,
                                         catalog.resolve("backup"),

@@ -56,15 +56,24 @@ public final class HealthWatch {
 
     static void start(RecoveryRunner runner, Executor threads, Optional<GuestAccess> access, HealthSpec spec) {
         HealthCommand command = new HealthCommand(spec.command(), spec.timeout());
-        runner.serve(HostCommand.RunHealthCommand.class, threads, any -> spec.command().isEmpty()
-                ? new HostCommand.Health(HostChecks.Verdict.OK, "")
-                : command.run());
+        runner.serve(
+                HostCommand.RunHealthCommand.class,
+                threads,
+                any -> spec.command().isEmpty() ? new HostCommand.Health(HostChecks.Verdict.OK, "") : command.run());
         access.ifPresent(guests -> {
             HealthWatch watch = new HealthWatch(guests);
             runner.serve(HostCommand.ReadLinks.class, threads, it -> watch.deadLinks(it.vms()));
-            runner.serve(HostCommand.ReadGuests.class, threads, any -> new HostCommand.GuestsSeen(
-                    guests.panics(), spec.hasDiskTrouble(), spec.anyDiskTrouble().getAsBoolean()));
-            runner.serve(HostCommand.AskGuest.class, threads, it -> guests.ask(it.ask().vm(), it.ask().id()));
+            runner.serve(
+                    HostCommand.ReadGuests.class,
+                    threads,
+                    any -> new HostCommand.GuestsSeen(
+                            guests.panics(),
+                            spec.hasDiskTrouble(),
+                            spec.anyDiskTrouble().getAsBoolean()));
+            runner.serve(
+                    HostCommand.AskGuest.class,
+                    threads,
+                    it -> guests.ask(it.ask().vm(), it.ask().id()));
             runner.run(
                     HostCommand.ResetGuest.class,
                     threads,

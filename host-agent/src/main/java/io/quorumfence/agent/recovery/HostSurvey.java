@@ -133,8 +133,9 @@ final class HostSurvey {
         long nowNs = System.nanoTime();
         if (nowNs - measuredNs >= MEASURE_NS) {
             measuredNs = nowNs;
-            List<VmEntry> running =
-                    vms.stream().filter(vm -> scan.active().containsKey(vm.vm())).toList();
+            List<VmEntry> running = vms.stream()
+                    .filter(vm -> scan.active().containsKey(vm.vm()))
+                    .toList();
             usage = meter.measure(running, nowNs);
             migrations.ifPresent(access -> estimates = estimate(access, running));
         }
@@ -148,13 +149,7 @@ final class HostSurvey {
             resources.checkImages(demand.images);
         }
         if (isDue || !probed.containsAll(needs) || !resources.covers(needs)) {
-            resources
-                    .probe(
-                            needs,
-                            hypervisor.resources(),
-                            networkDevices(needs),
-                            hypervisor.hasSiteHook(),
-                            isDue);
+            resources.probe(needs, hypervisor.resources(), networkDevices(needs), hypervisor.hasSiteHook(), isDue);
             probed = needs;
             probedNs = isDue ? nowNs : probedNs;
         }
@@ -178,16 +173,20 @@ final class HostSurvey {
 
     /** The speeds of this host's networks, and its VMs' sizes. A process includes qemu's memory, which is not sent. */
     private MigrationReport estimate(MigrationAccess access, List<VmEntry> running) {
-        List<MigrationReport.Link> links = spec.peers().doors().values().stream()
-                .max(Comparator.comparingInt(List::size))
-                .orElse(List.of())
-                .stream()
-                .map(door -> new MigrationReport.Link(
-                        door.plane().value(), LinkSpeeds.towards(door.address()).orElse(null), null))
-                .toList();
+        List<MigrationReport.Link> links =
+                spec.peers().doors().values().stream()
+                        .max(Comparator.comparingInt(List::size))
+                        .orElse(List.of())
+                        .stream()
+                        .map(door -> new MigrationReport.Link(
+                                door.plane().value(),
+                                LinkSpeeds.towards(door.address()).orElse(null),
+                                null))
+                        .toList();
         List<MigrationReport.Size> sizes = running.stream()
                 .flatMap(vm -> access.usedMiB(vm.profile().name()).stream()
-                        .map(used -> new MigrationReport.Size(vm.vm(), Math.min(used, vm.profile().memoryMiB()))))
+                        .map(used -> new MigrationReport.Size(
+                                vm.vm(), Math.min(used, vm.profile().memoryMiB()))))
                 .toList();
         return new MigrationReport(List.of(), links, sizes);
     }

@@ -54,9 +54,12 @@ final class HostWatch {
                 HostCommand.Assess.class,
                 RecoveryRunner.AT_ONCE,
                 it -> survey.assess(it.vms(), forced.isShuttingDown()));
-        runner.serve(HostCommand.FindCrash.class, threads, it -> Optional.of(it.run())
-                .filter(run -> !forced.isFenced(run.vm()) && hypervisor.hasCrashed(run.name()))
-                .map(run -> hypervisor.readAgain(run.firmware())));
+        runner.serve(
+                HostCommand.FindCrash.class,
+                threads,
+                it -> Optional.of(it.run())
+                        .filter(run -> !forced.isFenced(run.vm()) && hypervisor.hasCrashed(run.name()))
+                        .map(run -> hypervisor.readAgain(run.firmware())));
     }
 
     private HostCommand.Listing list(HostCommand.ListVms command) throws IOException {
@@ -74,7 +77,10 @@ final class HostWatch {
         for (Map.Entry<VmId, Hypervisor.Active> one : active.entrySet()) {
             VmId vm = one.getKey();
             if (one.getValue().settled()) {
-                describeActive(vm, one.getValue(), Optional.ofNullable(command.published().get(vm)))
+                describeActive(
+                                vm,
+                                one.getValue(),
+                                Optional.ofNullable(command.published().get(vm)))
                         .ifPresent(found -> described.put(vm, found));
             }
         }

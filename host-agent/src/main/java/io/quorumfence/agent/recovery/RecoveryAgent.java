@@ -106,7 +106,10 @@ public final class RecoveryAgent {
         this.spec = spec;
         this.permits = permits;
         HostRecovery recovery = new HostRecovery(
-                new RecoveryCore(spec.self(), spec.bootId(), List.copyOf(spec.peers().doors().keySet())),
+                new RecoveryCore(
+                        spec.self(),
+                        spec.bootId(),
+                        List.copyOf(spec.peers().doors().keySet())),
                 UUID.randomUUID().toString());
         routes = recovery.routes();
         runner = new RecoveryRunner(recovery, cell);
@@ -145,9 +148,10 @@ public final class RecoveryAgent {
 
     private void serveFiles() {
         Path stops = spec.run().resolve("stops.json");
-        runner.serve(HostCommand.FindCatalog.class, threads, it -> it.ofThisBoot()
-                ? Files.exists(spec.run().resolve(KEPT))
-                : Files.isDirectory(spec.catalog()));
+        runner.serve(
+                HostCommand.FindCatalog.class,
+                threads,
+                it -> it.ofThisBoot() ? Files.exists(spec.run().resolve(KEPT)) : Files.isDirectory(spec.catalog()));
         runner.serve(HostCommand.Inherit.class, threads, any -> {
             enable();
             return new HostCommand.Inherited(
@@ -158,8 +162,12 @@ public final class RecoveryAgent {
         runner.serve(HostCommand.ListCatalog.class, threads, any -> ReplicaFiles.listCatalog(spec.catalog()));
         runner.serve(HostCommand.LoadCatalog.class, threads, it -> ReplicaFiles.loadCatalog(spec.catalog(), it));
         runner.run(HostCommand.SaveCatalog.class, threads, it -> ReplicaFiles.saveCatalog(spec.catalog(), it));
-        runner.run(HostCommand.LearnNames.class, RecoveryRunner.AT_ONCE, it -> it.entries()
-                .forEach(entry -> names.accept(entry.vm(), entry.profile().name())));
+        runner.run(
+                HostCommand.LearnNames.class,
+                RecoveryRunner.AT_ONCE,
+                it -> it.entries()
+                        .forEach(entry ->
+                                names.accept(entry.vm(), entry.profile().name())));
     }
 
     private void enable() {
@@ -208,7 +216,8 @@ public final class RecoveryAgent {
                         caller -> new HostInput.StartAsked(asked.vm(), asked.incoming(), caller))
                 .join();
         if (answer.refusal().isPresent()) {
-            return refusal(asked, HostRefusal.DEFINITION_SUPERSEDED, answer.refusal().get());
+            return refusal(
+                    asked, HostRefusal.DEFINITION_SUPERSEDED, answer.refusal().get());
         }
         try {
             hypervisor.installFirmware(asked.vm(), answer.firmware());

@@ -65,8 +65,10 @@ final class RecoveryRunner implements Runnable {
         published = recovery.published();
         run(HostCommand.Reply.class, AT_ONCE, reply -> reply.delivery().run());
         run(HostCommand.ReportBug.class, AT_ONCE, it -> LOG.error("A step of recovery has failed.", it.bug()));
-        run(HostCommand.Log.class, AT_ONCE, log -> LOG.atLevel(log.isWarning() ? Level.WARN : Level.INFO)
-                .log("{}", log.text()));
+        run(
+                HostCommand.Log.class,
+                AT_ONCE,
+                log -> LOG.atLevel(log.isWarning() ? Level.WARN : Level.INFO).log("{}", log.text()));
     }
 
     /** Has the commands of this type carried out on these threads. */

@@ -51,7 +51,8 @@ final class ReplicaFiles {
         try {
             // One temporary name for a directory, so that an interrupted write leaves no definition behind for good.
             Path fresh = file.resolveSibling("entry.new");
-            DurableFiles.rename(DurableFiles.write(fresh, Json.encode(Messages.toMap(content)), DurableFiles.PRIVATE), file);
+            DurableFiles.rename(
+                    DurableFiles.write(fresh, Json.encode(Messages.toMap(content)), DurableFiles.PRIVATE), file);
         } catch (IOException e) {
             throw new IOException(file + ": " + Causes.of(e), e);
         }
@@ -61,7 +62,8 @@ final class ReplicaFiles {
     static List<String> listCatalog(Path directory) throws IOException {
         Map<String, Long> sizes = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(
-                DurableFiles.privateDirectory(directory), "{*.json," + CatalogFiles.COPIES + "," + CatalogFiles.KEPT + "}")) {
+                DurableFiles.privateDirectory(directory),
+                "{*.json," + CatalogFiles.COPIES + "," + CatalogFiles.KEPT + "}")) {
             files.forEach(file ->
                     sizes.put(String.valueOf(file.getFileName()), file.toFile().length()));
         } catch (IOException | DirectoryIteratorException e) {

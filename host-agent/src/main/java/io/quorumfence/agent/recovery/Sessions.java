@@ -39,14 +39,19 @@ final class Sessions {
             open.put(number, hypervisor.connect());
             return number;
         });
-        runner.run(HostCommand.Disconnect.class, threads, it -> Objects.requireNonNull(open.remove(it.connection()))
-                .close());
+        runner.run(
+                HostCommand.Disconnect.class,
+                threads,
+                it -> Objects.requireNonNull(open.remove(it.connection())).close());
         runner.serve(HostCommand.Launch.class, threads, it -> {
             forced.forget(it.launch().vm());
             return session(it.connection()).start(it.launch());
         });
-        runner.run(HostCommand.StopGuest.class, threads, it -> session(it.connection())
-                .stop(it.step().vm(), it.step().id(), it.step().means()));
+        runner.run(
+                HostCommand.StopGuest.class,
+                threads,
+                it -> session(it.connection())
+                        .stop(it.step().vm(), it.step().id(), it.step().means()));
         runner.run(HostCommand.PowerOff.class, threads, any -> powerOff());
         Executor actions = Threads.queueing("recovery-actions", ACTIONS_AT_ONCE);
         runner.run(HostCommand.Apply.class, actions, it -> apply(it.action()));
@@ -90,8 +95,8 @@ final class Sessions {
             throw new IOException("this agent does not run as quorumfence-agent.service");
         }
         LOG.info("powering this host off for the shutdown of the cell");
-        Program.inheriting(
-                        List.of("systemctl", "start", "--no-block", "--job-mode=replace-irreversibly", "poweroff.target"))
+        Program.inheriting(List.of(
+                        "systemctl", "start", "--no-block", "--job-mode=replace-irreversibly", "poweroff.target"))
                 .execute("", SYSTEMCTL_LIMIT);
     }
 }

@@ -41,7 +41,8 @@ final class VmMigrator {
     void serve(RecoveryRunner runner, Executor threads) {
         runner.run(HostCommand.MigrateVm.class, threads, it -> migrate(it.order()));
         runner.serve(HostCommand.ReadMigration.class, threads, it -> look(it.order()));
-        runner.serve(HostCommand.IsActive.class, threads, it -> access.orElseThrow().isActive(it.vm()));
+        runner.serve(
+                HostCommand.IsActive.class, threads, it -> access.orElseThrow().isActive(it.vm()));
         runner.run(HostCommand.Steer.class, threads, it -> {
             switch (it.means()) {
                 case ALLOW_PAUSE -> access.orElseThrow().allowPause(it.vm(), it.pauseMs());

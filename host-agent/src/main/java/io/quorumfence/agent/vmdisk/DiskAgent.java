@@ -132,7 +132,8 @@ public final class DiskAgent {
             MemoryReading now = MemoryReading.ofHost();
             return CompletableFuture.completedFuture(watch.answer(
                     question,
-                    new MemorySight(now.availableMiB(), now.hugePages(), spec.hugeMiB().get(), UsageMeter::residentMiB)));
+                    new MemorySight(
+                            now.availableMiB(), now.hugePages(), spec.hugeMiB().get(), UsageMeter::residentMiB)));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -51,8 +51,21 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
      * @param hugeMiB what each VM of the catalog needs in huge pages; empty without a catalog. May block briefly
      */
     public record Spec(
-            DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight, Disks disks, HostVms vms, Supplier<Map<VmId, Map<Long, Long>>> hugeMiB) {
-        public Spec(DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight, Disks disks) {
+            DiskSettings settings,
+            String uri,
+            Path lane,
+            LongSupplier nowNs,
+            Supplier<DiskSight> sight,
+            Disks disks,
+            HostVms vms,
+            Supplier<Map<VmId, Map<Long, Long>>> hugeMiB) {
+        public Spec(
+                DiskSettings settings,
+                String uri,
+                Path lane,
+                LongSupplier nowNs,
+                Supplier<DiskSight> sight,
+                Disks disks) {
             this(settings, uri, lane, nowNs, sight, disks, new HostVms(uri), Map::of);
         }
 

@@ -32,6 +32,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtGuests.class);
     /** A failing disk raises an event for each request. */
     private static final long PAUSE_MS = 1_000;
+
     private static final long IDLE_S = 30;
 
     private record Device(VmId vm, String alias) {}
@@ -165,7 +166,8 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
                         volumes.computeIfAbsent(pool + "/" + volume, key -> connection.volumePath(pool, volume)),
                 (path, isWritten) -> old.flatMap(before -> before.disks().shared(path, isWritten))
                         .orElseGet(() -> ids.source(path, isWritten)));
-        return new Known(DomainDisks.read(now.status().vm(), now.status().id(), now.xml(), host), volumes, now.readNs());
+        return new Known(
+                DomainDisks.read(now.status().vm(), now.status().id(), now.xml(), host), volumes, now.readNs());
     }
 
     private static RunningVm.Pause pause(DomainStatus status) {

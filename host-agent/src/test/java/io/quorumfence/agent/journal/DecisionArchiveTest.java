@@ -39,7 +39,9 @@ class DecisionArchiveTest {
                                     () -> new JournalEvent.StartAdmitted(new VmId(new UUID(7, 7)), ++decided, "claim"))
                             .limit(decisionsADay)
                             .toList();
-                    journal.append(events, day, day * DAY_MS).toCompletableFuture().join();
+                    journal.append(events, day, day * DAY_MS)
+                            .toCompletableFuture()
+                            .join();
                 }
             }
         }
@@ -54,13 +56,18 @@ class DecisionArchiveTest {
                     journal,
                     line -> line.event().ifPresent(event -> found.add(((JournalEvent.StartAdmitted) event).claim())));
         }
-        assertThat(found).isEqualTo(LongStream.rangeClosed(decided - found.size() + 1, decided).boxed().toList());
+        assertThat(found)
+                .isEqualTo(LongStream.rangeClosed(decided - found.size() + 1, decided)
+                        .boxed()
+                        .toList());
         return found.size();
     }
 
     private long bytes() throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
+            return all.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         }
     }
 

@@ -84,7 +84,8 @@ final class Replica {
             written.addAll(save.files().keySet());
             return Optional.of(HostCommand.Done.DONE);
         } else if (command instanceof HostCommand.LearnNames learn) {
-            learn.entries().forEach(entry -> names.put(entry.vm(), entry.profile().name()));
+            learn.entries()
+                    .forEach(entry -> names.put(entry.vm(), entry.profile().name()));
             return Optional.of(HostCommand.Done.DONE);
         } else if (command instanceof HostCommand.ReportBug report) {
             throw new IllegalStateException(report.bug());

@@ -117,8 +117,7 @@ class ReplicaFilesTest {
         assertThat(find(next)).isPresent().isEqualTo(find(replica));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        assertThat(find(next) + " " + Messages.toMap(next.all()))
-                .doesNotContain("planted");
+        assertThat(find(next) + " " + Messages.toMap(next.all())).doesNotContain("planted");
 
         Scan.Ending stopped = new Scan.Ending(Optional.of(Hypervisor.End.STOPPED), false, false);
         replica.run(core -> core.scanned(new Scan(1, CELL, Map.of(), Map.of(), Map.of(), Map.of(VM, stopped)), 1));
@@ -129,7 +128,9 @@ class ReplicaFilesTest {
     void remembersItsDefinitionsAndItsUnconfirmedChangesAcrossARestart() throws Exception {
         run();
         Replica next = loaded(directory);
-        assertThat(next.marks()).isNotEqualTo(BeatMarks.NONE).isEqualTo(replica.call(core -> core.catalog().marks()));
+        assertThat(next.marks())
+                .isNotEqualTo(BeatMarks.NONE)
+                .isEqualTo(replica.call(core -> core.catalog().marks()));
         assertThat(next.call(RecoveryCore::copies)).hasSize(1).isEqualTo(replica.call(RecoveryCore::copies));
     }
 

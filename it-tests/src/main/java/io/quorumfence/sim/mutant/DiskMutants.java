@@ -124,12 +124,7 @@ final class DiskMutants {
                         "!Collections.disjoint(source.ids(), image.ids)",
                         "true",
                         "disk-other-file"),
-                watch(
-                        "offers-without-memory",
-                        "MemoryBudget.java",
-                        "left.fits(need, false)",
-                        "true",
-                        "disk-no-memory"),
+                watch("offers-without-memory", "MemoryBudget.java", "left.fits(need, false)", "true", "disk-no-memory"),
                 watch("offers-while-unfit", "Offers.java", "if (isFit && ", "if (", "disk-peer-unfit"),
                 Mutant.of("redeems-a-permit-given-up", "20")
                         .core("Redemptions.java", " || permits.isLeftToPeers(asked.permit())", "")

@@ -81,7 +81,10 @@ final class PermitMutants {
 
     private static Mutant unlistedIsGone() {
         return Mutant.of("unlisted-is-gone", "11")
-                .core("GrantRules.java", "told ? heldHere(permit.vm(), agent.inventory.isComplete()) : Optional.empty()", "Optional.empty()")
+                .core(
+                        "GrantRules.java",
+                        "told ? heldHere(permit.vm(), agent.inventory.isComplete()) : Optional.empty()",
+                        "Optional.empty()")
                 .shownBy("UNLISTED-OFF");
     }
 

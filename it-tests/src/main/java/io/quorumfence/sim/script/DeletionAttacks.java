@@ -92,7 +92,8 @@ final class DeletionAttacks {
         backup.restore(own);
         boot(cell, 1);
         mustBeGone(cell);
-        mustStartAgain(cell, cell.owners.rewrite(cell.h(1), cell.domains(1).stored(VM).orElseThrow()));
+        mustStartAgain(
+                cell, cell.owners.rewrite(cell.h(1), cell.domains(1).stored(VM).orElseThrow()));
     }
 
     private static void elsewhere(RecoveryStage cell, OwnFiles own) {

@@ -30,8 +30,14 @@ final class SimFeeds {
             polls.add(new Poll(command, end));
             reader.after(0, this::follow);
         });
-        reader.serve(HostCommand.FetchDefinitions.class, (command, end) -> call(
-                command.peer(), HostRecovery.DEFINITIONS, new Bundle.Request(command.vms()), Bundle.class, end));
+        reader.serve(
+                HostCommand.FetchDefinitions.class,
+                (command, end) -> call(
+                        command.peer(),
+                        HostRecovery.DEFINITIONS,
+                        new Bundle.Request(command.vms()),
+                        Bundle.class,
+                        end));
     }
 
     /** A long poll returns only with news, so nothing is sent while there is none. */
@@ -57,8 +63,13 @@ final class SimFeeds {
                 ending.run();
             }
         };
-        agent(peer).call(reader.host.index, path, request, type, answer -> reader.after(
-                0, () -> first.accept(() -> end.with(answer))));
+        agent(peer)
+                .call(
+                        reader.host.index,
+                        path,
+                        request,
+                        type,
+                        answer -> reader.after(0, () -> first.accept(() -> end.with(answer))));
         reader.after(LIMIT_NS + 4 * reader.host.cell.faults.delayNs, () -> first.accept(() -> end.fails(NO_ANSWER)));
     }
 

@@ -44,7 +44,9 @@ final class SimHook {
         Function<Runnable, Consumer<Boolean>> then =
                 next -> passes -> (passes ? next : (Runnable) () -> result.accept(Optional.empty())).run();
         Consumer<Optional<Long>> admitted = yes -> {
-            if (yes.isEmpty() || recovery == null || recovery.agent(host).awake().isEmpty()) {
+            if (yes.isEmpty()
+                    || recovery == null
+                    || recovery.agent(host).awake().isEmpty()) {
                 result.accept(yes);
             } else {
                 new SimHookQuestion(host, recovery, vm, source, then.apply(() -> result.accept(yes)))

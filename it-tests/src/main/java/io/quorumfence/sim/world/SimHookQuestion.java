@@ -38,12 +38,14 @@ final class SimHookQuestion {
 
     void aboutDisks() {
         // Empty if the VM gets a new disk.
-        Optional<SimImages.Image> disk = source.flatMap(from -> recovery.domains(from).running(vm))
+        Optional<SimImages.Image> disk = source.flatMap(
+                        from -> recovery.domains(from).running(vm))
                 .or(() -> recovery.domains(host).stored(vm))
                 .map(VmSpec::disk)
                 .or(() -> recovery.owners.existingDisk(host, vm));
         ask(process -> {
-            boolean isByHand = source.isEmpty() && process.core.disks().ordered(vm).isEmpty();
+            boolean isByHand =
+                    source.isEmpty() && process.core.disks().ordered(vm).isEmpty();
             return new HostInput.DisksAsked(vm, () -> request(process, disk), refusal -> {
                 disk.filter(any -> refusal.isEmpty() && isByHand && !isOver)
                         .ifPresent(image -> recovery.watch.admitsDisk(host, vm, image));

@@ -60,9 +60,11 @@ final class SimHypervisor {
         process.answer(HostCommand.Describe.class, scans::describe);
         process.run(HostCommand.Probe.class, any -> {});
         process.answer(HostCommand.Assess.class, it -> assess(it.vms()));
-        process.answer(HostCommand.FindCrash.class, it -> Optional.of(List.<Definition.SealedFile>of())
-                .filter(any -> !host.vms.isActive(it.run().vm())
-                        && host.vms.endOf(it.run().vm()) == VmEntry.State.CRASHED));
+        process.answer(
+                HostCommand.FindCrash.class,
+                it -> Optional.of(List.<Definition.SealedFile>of())
+                        .filter(any -> !host.vms.isActive(it.run().vm())
+                                && host.vms.endOf(it.run().vm()) == VmEntry.State.CRASHED));
         process.serve(HostCommand.Apply.class, (it, end) -> process.after(ACTION_NS, () -> apply(it.action(), end)));
         process.answer(HostCommand.DropCheckpoints.class, any -> List.of());
     }
@@ -77,15 +79,22 @@ final class SimHypervisor {
                     recovery.images.overlayOn(host, check.parts(), check.leftovers(), check.known()));
             process.after(CHECK_NS + recovery.checkDelayNs, () -> end.with(found));
         });
-        process.serve(HostCommand.Redeem.class, (it, end) -> process.after(
-                recovery.redeemPauseNs,
-                () -> host.cell.calls.local(
+        process.serve(
+                HostCommand.Redeem.class,
+                (it, end) -> process.after(
+                        recovery.redeemPauseNs,
+                        () -> host.cell.calls.local(
+                                host,
+                                REDEEM_NS,
+                                id -> new RequestObservation.RedeemAsked(id, it.permit(), it.vm()),
+                                reply -> process.after(0, () -> end.with(refusal(reply))))));
+        process.run(
+                HostCommand.EndPermit.class,
+                it -> host.cell.calls.local(
                         host,
-                        REDEEM_NS,
-                        id -> new RequestObservation.RedeemAsked(id, it.permit(), it.vm()),
-                        reply -> process.after(0, () -> end.with(refusal(reply))))));
-        process.run(HostCommand.EndPermit.class, it -> host.cell.calls.local(
-                host, SimCalls.TIMEOUT_NS, id -> new RequestObservation.EndAsked(id, it.permit(), it.isIdle()), any -> {}));
+                        SimCalls.TIMEOUT_NS,
+                        id -> new RequestObservation.EndAsked(id, it.permit(), it.isIdle()),
+                        any -> {}));
         process.serve(HostCommand.Launch.class, (it, end) -> launch(it.launch(), end));
         process.answer(HostCommand.ReadImages.class, it -> {
             try {
@@ -95,9 +104,11 @@ final class SimHypervisor {
             }
         });
         process.answer(HostCommand.FindChangedVms.class, any -> List.of());
-        process.answer(HostCommand.ReadRivals.class, it -> it.rivals().stream()
-                .flatMap(rival -> domains.running(rival.vm()).stream())
-                .collect(Collectors.toMap(VmSpec::vm, recovery.images::parts)));
+        process.answer(
+                HostCommand.ReadRivals.class,
+                it -> it.rivals().stream()
+                        .flatMap(rival -> domains.running(rival.vm()).stream())
+                        .collect(Collectors.toMap(VmSpec::vm, recovery.images::parts)));
     }
 
     private void serveHealth() {
@@ -106,14 +117,18 @@ final class SimHypervisor {
         process.answer(
                 HostCommand.RunHealthCommand.class, any -> new HostCommand.Health(recovery.hardware.verdict(host), ""));
         process.answer(HostCommand.ReadLinks.class, any -> recovery.hardware.links(host));
-        process.serve(HostCommand.ReadGuests.class, (any, end) -> whenAnswering(() -> end.with(new HostCommand.GuestsSeen(
-                guests.panics(host), isStalled, host.vms.all().stream().anyMatch(isStalled)))));
+        process.serve(
+                HostCommand.ReadGuests.class,
+                (any, end) -> whenAnswering(() -> end.with(new HostCommand.GuestsSeen(
+                        guests.panics(host), isStalled, host.vms.all().stream().anyMatch(isStalled)))));
         process.serve(HostCommand.AskGuest.class, (it, end) -> {
-            Supplier<GuestStates.Answer> answer = () -> guests.ask(host, it.ask().vm(), it.ask().id());
+            Supplier<GuestStates.Answer> answer =
+                    () -> guests.ask(host, it.ask().vm(), it.ask().id());
             boolean isSilent = answer.get().reply() == GuestStates.Reply.SILENT;
             process.after(isSilent ? SILENCE_NS : SimCell.MILLI, () -> end.with(answer.get()));
         });
-        process.run(HostCommand.ResetGuest.class, it -> guests.reset(host, it.ask().vm()));
+        process.run(
+                HostCommand.ResetGuest.class, it -> guests.reset(host, it.ask().vm()));
     }
 
     private void whenAnswering(Runnable call) {
@@ -129,7 +144,8 @@ final class SimHypervisor {
         List<Object> inputs = List.of(vms, hasOtherExport, Map.copyOf(domains.facts));
         if (!inputs.equals(assessed)) {
             assessed = inputs;
-            findings = RecoveryCore.findings(vms, part -> SimImages.sight(part, hasOtherExport).with(domains.facts));
+            findings = RecoveryCore.findings(
+                    vms, part -> SimImages.sight(part, hasOtherExport).with(domains.facts));
         }
         SimLinks links = recovery.links;
         return new HostCommand.Assessment(
@@ -174,7 +190,8 @@ final class SimHypervisor {
             long id = host.vms.domainId(launch.vm());
             String error =
                     outcome == SimVms.Start.FAILED ? "qemu failed" : "quorumfence: VM " + launch.vm() + " is refused";
-            process.after(0, outcome == SimVms.Start.RUNS ? () -> end.with(id) : () -> end.fails(Call.Failure.of(error)));
+            process.after(
+                    0, outcome == SimVms.Start.RUNS ? () -> end.with(id) : () -> end.fails(Call.Failure.of(error)));
         });
     }
 

@@ -31,7 +31,10 @@ final class SimMarks {
                     .ifPresent(process -> on(storage)
                             .put(
                                     round.beat(),
-                                    new Tail(process.steps.published().marks(), host.cell.time.nowNs(), recovery.history.isSteady(host))));
+                                    new Tail(
+                                            process.steps.published().marks(),
+                                            host.cell.time.nowNs(),
+                                            recovery.history.isSteady(host))));
         }
     }
 

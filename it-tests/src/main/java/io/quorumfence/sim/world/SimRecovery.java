@@ -154,7 +154,8 @@ public final class SimRecovery {
         agent(through).awake().ifPresent(process -> {
             RecoveryCalls.Run run =
                     new RecoveryCalls.Run(vm, process.core.catalog().entries().lastRun(vm));
-            process.call(RecoveryCalls.EDIT, new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null), any -> {});
+            process.call(
+                    RecoveryCalls.EDIT, new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null), any -> {});
         });
     }
 
@@ -177,7 +178,8 @@ public final class SimRecovery {
     }
 
     private void awaitDrain(SimHost host, Set<SimRecoveryProcess> waiting, long endNs, long offNs) {
-        if (cell.time.nowNs() < endNs && agent(host).present().filter(waiting::contains).isPresent()) {
+        if (cell.time.nowNs() < endNs
+                && agent(host).present().filter(waiting::contains).isPresent()) {
             host.after(BATCH_NS, () -> awaitDrain(host, waiting, endNs, offNs));
         } else {
             agent(host).call(RecoveryCalls.PROCEED, new RecoveryCalls.Shutdown(false, false), receipt -> {});
@@ -226,7 +228,10 @@ public final class SimRecovery {
         guests.look();
         follow();
         history.look(host -> !host.vms.libvirtHangs
-                && agent(host).awake().filter(process -> process.steps.isWatching()).isPresent());
+                && agent(host)
+                        .awake()
+                        .filter(process -> process.steps.isWatching())
+                        .isPresent());
         cell.time.after(TICK_NS, this::tick);
     }
 

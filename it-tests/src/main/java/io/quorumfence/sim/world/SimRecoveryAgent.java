@@ -49,7 +49,9 @@ final class SimRecoveryAgent {
             migrationNotes.values().removeIf(note -> note.boot() != host.boots);
             return new HostCommand.Inherited(
                     recovery.stops.saved(host),
-                    migrationNotes.values().stream().map(SimMigrations.Note::note).toList());
+                    migrationNotes.values().stream()
+                            .map(SimMigrations.Note::note)
+                            .toList());
         });
         of.answer(HostCommand.ListCatalog.class, any -> List.copyOf(files.keySet()));
         of.answer(HostCommand.LoadCatalog.class, load -> {

@@ -65,17 +65,19 @@ final class SimRecoveryProcess {
 
     @SuppressWarnings("unchecked") // A call has the type of its command's result.
     <R, C extends HostCommand<R>> void serve(Class<C> type, BiConsumer<C, End<R>> adapter) {
-        adapters.put(type, any -> adapter.accept(type.cast(any.command()), new End<>() {
-            @Override
-            public void with(R result) {
-                tell(((Call<R>) any).succeeded(result));
-            }
+        adapters.put(
+                type,
+                any -> adapter.accept(type.cast(any.command()), new End<>() {
+                    @Override
+                    public void with(R result) {
+                        tell(((Call<R>) any).succeeded(result));
+                    }
 
-            @Override
-            public void fails(Call.Failure failure) {
-                tell(any.failed(failure));
-            }
-        }));
+                    @Override
+                    public void fails(Call.Failure failure) {
+                        tell(any.failed(failure));
+                    }
+                }));
     }
 
     /** For a command that takes no time. */
@@ -121,7 +123,8 @@ final class SimRecoveryProcess {
         while (!inbox.isEmpty() && host.agent.isUp() && host.agent.process() == number) {
             steppedNs = host.nowNs();
             steps.step(inbox.remove(), this::view, steppedNs)
-                    .forEach(call -> Objects.requireNonNull(adapters.get(call.command().getClass()))
+                    .forEach(call -> Objects.requireNonNull(
+                                    adapters.get(call.command().getClass()))
                             .accept(call));
         }
         long dueNs = steppedNs + steps.idleNs();

@@ -102,7 +102,8 @@ final class SimScans {
     private List<Machine.Leftover> leftovers(VmSpec spec, Optional<VmEntry> published) {
         List<String> chain = paths(images.parts(spec));
         Set<String> all = seen.computeIfAbsent(
-                spec.vm(), vm -> new LinkedHashSet<>(paths(RecoveryCore.publishedParts(published, host.id, images.parts(spec)))));
+                spec.vm(),
+                vm -> new LinkedHashSet<>(paths(RecoveryCore.publishedParts(published, host.id, images.parts(spec)))));
         all.addAll(chain);
         return all.stream()
                 .filter(image -> !chain.contains(image))

@@ -57,8 +57,9 @@ public final class SimStops {
                         host,
                         it.step(),
                         saved(host).guests().stream()
-                                .anyMatch(stop -> stop.order().vm().equals(it.step().vm())
-                                        && stop.order().plan() == null));
+                                .anyMatch(stop ->
+                                        stop.order().vm().equals(it.step().vm())
+                                                && stop.order().plan() == null));
             }
         });
     }

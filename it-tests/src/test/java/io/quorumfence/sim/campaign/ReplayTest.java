@@ -208,7 +208,8 @@ class ReplayTest {
                         text.replace("\"hookTrouble\":", "\"renamed\":"), "AgentContext has other fields",
                         text.replace("agent.core.host.Awake", "agent.journal.Repeats"), "cannot hold")
                 .forEach((changed, why) -> {
-                    Replay.Report report = assertDoesNotThrow(() -> Replay.of(Files.writeString(file, changed), any -> {}));
+                    Replay.Report report =
+                            assertDoesNotThrow(() -> Replay.of(Files.writeString(file, changed), any -> {}));
                     assertThat(report.processes()).isZero();
                     assertThat(report.end().orElseThrow()).contains("another release wrote it", why);
                 });

@@ -63,7 +63,8 @@ class BusyHostTest {
         stage.h(2).vms.libvirtHangs = false;
         stage.run(5_000);
 
-        assertThat(stage.record().openPermits(VM)).noneMatch(permit -> permit.requestId().equals("r"));
+        assertThat(stage.record().openPermits(VM))
+                .noneMatch(permit -> permit.requestId().equals("r"));
     }
 
     @Test
@@ -92,8 +93,10 @@ class BusyHostTest {
         stage.run(3_000);
         stage.h(1).vms.stop(vm);
 
-        assertThat(stage.await(3_000, () -> stage.h(1).tmpfs.barriers.contains(vm))).isTrue();
-        assertThat(stage.await(9_000, () -> !stage.h(1).tmpfs.barriers.contains(vm))).isTrue();
+        assertThat(stage.await(3_000, () -> stage.h(1).tmpfs.barriers.contains(vm)))
+                .isTrue();
+        assertThat(stage.await(9_000, () -> !stage.h(1).tmpfs.barriers.contains(vm)))
+                .isTrue();
         assertThat(stage.record().openPermits(vm)).isEmpty();
     }
 }

@@ -86,7 +86,9 @@ class OldAgeTest {
             core = new RecoveryCore(
                     id,
                     (UUID) field(host, "bootId"),
-                    host.config.hosts().stream().filter(peer -> !peer.equals(id)).toList());
+                    host.config.hosts().stream()
+                            .filter(peer -> !peer.equals(id))
+                            .toList());
             view = new Scan.Cell(AgentFacts.known(Objects.requireNonNull(host.agent.state())), Set.of(), true);
         }
 
@@ -140,7 +142,9 @@ class OldAgeTest {
             Agent agent = new Agent(number);
             agents.add(agent);
             var track = gate.cell(cell).orElseThrow().agents().get(agent.id);
-            statuses.put(agent.id, Objects.requireNonNull(track).answered().orElseThrow().status());
+            statuses.put(
+                    agent.id,
+                    Objects.requireNonNull(track).answered().orElseThrow().status());
         }
     }
 
@@ -161,7 +165,8 @@ class OldAgeTest {
 
         away.isAway = false;
         settle();
-        agents.forEach(agent -> assertThat(agent.core.catalog().entries().living()).isEmpty());
+        agents.forEach(
+                agent -> assertThat(agent.core.catalog().entries().living()).isEmpty());
         assertThat(planner.catalog().living()).isEmpty();
         churn(VMS);
         assertThat(grown(young)).isEmpty();
@@ -169,7 +174,8 @@ class OldAgeTest {
     }
 
     private Map<String, Long> sizes() {
-        return ReachableSizes.of(List.of(agents.stream().map(agent -> agent.core).toList(), planner, conditions, gate));
+        return ReachableSizes.of(
+                List.of(agents.stream().map(agent -> agent.core).toList(), planner, conditions, gate));
     }
 
     /** One element for each hundredth VM shows in a field that was small. */
@@ -199,7 +205,8 @@ class OldAgeTest {
         var entry = known.vm(vm).orElseThrow();
         VmOrigin origin = known.origin(entry).assigned(entry, agent.id);
         var policies = known.policyRows(vm, VmPolicy.ofPlacement(List.of("group"), null, null, null), made);
-        agent.core.edit(new RecoveryCalls.Edit(policies, List.of(), List.of(), null, null, List.of(origin)), agent.view);
+        agent.core.edit(
+                new RecoveryCalls.Edit(policies, List.of(), List.of(), null, null, List.of(origin)), agent.view);
         return agent.defined;
     }
 
@@ -214,7 +221,8 @@ class OldAgeTest {
         nowNs += STEP_NS;
         List<Agent> present = agents.stream().filter(agent -> !agent.isAway).toList();
         present.forEach(Agent::scan);
-        present.forEach(agent -> present.stream().filter(peer -> !peer.id.equals(agent.id)).forEach(agent::follow));
+        present.forEach(agent ->
+                present.stream().filter(peer -> !peer.id.equals(agent.id)).forEach(agent::follow));
         present.forEach(this::pollStatus);
         present.forEach(this::pollCatalog);
         plan();
@@ -278,9 +286,14 @@ class OldAgeTest {
             List<Object> values = new ArrayList<>();
             for (RecordComponent part : AgentStatus.class.getRecordComponents()) {
                 types.add(part.getType());
-                values.add(part.getType() == OwnVms.class ? own : part.getAccessor().invoke(status));
+                values.add(
+                        part.getType() == OwnVms.class
+                                ? own
+                                : part.getAccessor().invoke(status));
             }
-            return AgentStatus.class.getConstructor(types.toArray(Class<?>[]::new)).newInstance(values.toArray());
+            return AgentStatus.class
+                    .getConstructor(types.toArray(Class<?>[]::new))
+                    .newInstance(values.toArray());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

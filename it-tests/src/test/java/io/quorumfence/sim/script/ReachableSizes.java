@@ -70,7 +70,9 @@ final class ReachableSizes {
                 add(field, Array.get(value, i));
             }
         }
-        for (Class<?> type = value.getClass(); type.getName().startsWith("io.quorumfence."); type = type.getSuperclass()) {
+        for (Class<?> type = value.getClass();
+                type.getName().startsWith("io.quorumfence.");
+                type = type.getSuperclass()) {
             for (Field inner : type.getDeclaredFields()) {
                 if (!Modifier.isStatic(inner.getModifiers()) && !inner.getType().isPrimitive()) {
                     add(type.getSimpleName() + "." + inner.getName(), read(value, inner));

@@ -65,8 +65,8 @@ public final class Catalog {
     private final Set<VmId> living = new TreeSet<>();
     private final Set<VmId> withCopies = new TreeSet<>();
     private final Map<VmId, Long> deletedAt = new HashMap<>();
-    private final Set<VmId> oldestDeleted =
-            new TreeSet<>(Comparator.<VmId>comparingLong(vm -> deletedAt.getOrDefault(vm, 0L)).thenComparing(vm -> vm));
+    private final Set<VmId> oldestDeleted = new TreeSet<>(
+            Comparator.<VmId>comparingLong(vm -> deletedAt.getOrDefault(vm, 0L)).thenComparing(vm -> vm));
     private final Map<HostId, NavigableSet<Change>> changesByHost = new HashMap<>();
     private final Consumer<VmId> ended;
     private long forgotAt;
@@ -248,7 +248,9 @@ public final class Catalog {
      * @param kept all VMs that the replica has; null unless it has forgotten some since the reader last asked
      */
     public record Lives(
-            List<Life> begun, List<Progress> forgotten, @Nullable List<Life> kept) {}
+            List<Life> begun,
+            List<Progress> forgotten,
+            @Nullable List<Life> kept) {}
 
     /** Some changes, and the position from which the next ones follow. That is negative while more are waiting. */
     public record Page(Changes changes, long next) {}
@@ -640,12 +642,15 @@ public final class Catalog {
 
     /** Whether this replica has the VM, or its tombstone. */
     public boolean knows(VmId vm) {
-        return vm(vm).isPresent() || stored.find(vm).isPresent() || lives.find(vm).isPresent();
+        return vm(vm).isPresent()
+                || stored.find(vm).isPresent()
+                || lives.find(vm).isPresent();
     }
 
     /** Whether any row has this id. */
     public boolean hasRow(VmId id) {
-        return Stream.of(touched, policies, origins).anyMatch(table -> table.find(id).isPresent());
+        return Stream.of(touched, policies, origins)
+                .anyMatch(table -> table.find(id).isPresent());
     }
 
     /** Whether all that is left of the VM is its tombstone: it does not run, and no host has it. */

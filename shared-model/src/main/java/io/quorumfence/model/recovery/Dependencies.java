@@ -86,7 +86,9 @@ public final class Dependencies {
                 byName.getOrDefault(exact == null ? word : exact.profile().name(), List.of());
         if (all.isEmpty()) {
             List<VmEntry> found = unstarted.apply(word);
-            return found.isEmpty() ? deleted.apply(word).stream().flatMap(this::orSuccessors).toList() : found;
+            return found.isEmpty()
+                    ? deleted.apply(word).stream().flatMap(this::orSuccessors).toList()
+                    : found;
         }
         List<VmEntry> wanted = all.stream()
                 .filter(entry -> entry.state() != VmEntry.State.STOPPED)

@@ -45,7 +45,8 @@ public final class HostMemory {
         this.huge = huge;
         limitMiB = limit.applyAsLong(
                 totalMiB - pools().stream().mapToLong(Pool::totalMiB).sum());
-        this.availableMiB = availableMiB - pools().stream().mapToLong(Pool::freeMiB).sum();
+        this.availableMiB =
+                availableMiB - pools().stream().mapToLong(Pool::freeMiB).sum();
     }
 
     private HostMemory(HostMemory other) {

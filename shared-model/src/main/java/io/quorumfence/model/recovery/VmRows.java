@@ -91,7 +91,8 @@ record VmRows(
 
     /** The tombstone that replaces these rows in every release, and no later run. */
     VmRows ended() {
-        long version = stored.copies().stream().mapToLong(StoredVm.Copy::revision).reduce(stamp(), Math::max) + 1;
+        long version =
+                stored.copies().stream().mapToLong(StoredVm.Copy::revision).reduce(stamp(), Math::max) + 1;
         Map<HostId, StoredVm.Copy> copies = new HashMap<>();
         if (entry != null && entry.machine() != null) {
             copies.put(entry.home(), ending(entry.profile(), entry.machine(), version, List.of()));

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param permits the record's permits, in order; empty when they stand in the record
  * @param own null when the host's own VMs stand in the status
  */
-public record StatusParts(List<Permits> permits, List<Vms> vms, @Nullable Own own) {
+public record StatusParts(
+        List<Permits> permits, List<Vms> vms, @Nullable Own own) {
     /** Digests, separated by commas; a caller without any sends {@code none}. */
     public static final String HEADER = "Qf-Known-Parts";
 

@@ -56,9 +56,7 @@ class CatalogPagesTest {
         assertThat(reader.wanted()).containsExactly(running);
         assertThat(reader.reached(H1)).isZero();
 
-        assertThat(readAll(0))
-                .hasSize(4)
-                .allMatch(page -> page.changes().vms().size() <= Catalog.PAGE_ROWS + 1);
+        assertThat(readAll(0)).hasSize(4).allMatch(page -> page.changes().vms().size() <= Catalog.PAGE_ROWS + 1);
         assertThat(reader.since(0)).isEqualTo(source.since(0));
     }
 

@@ -82,7 +82,9 @@ final class HostFindings {
     }
 
     boolean isCalm() {
-        return capacity.trouble().isEmpty() && vitals.isUntroubled() && shutdown().isEmpty();
+        return capacity.trouble().isEmpty()
+                && vitals.isUntroubled()
+                && shutdown().isEmpty();
     }
 
     boolean takesDirect() {

@@ -88,7 +88,8 @@ final class Launches {
         // Another coordinator may reach a destination that this one does not.
         boolean canJudge = permit.requestId().startsWith(ownPrefix) || pass.reports.containsKey(destination);
         // A slow destination may have taken the order without saying so, and its start would fail for the permit.
-        boolean mayBeUsed = pass.placer.isLate(destination) && pass.facts.host(destination).answers();
+        boolean mayBeUsed =
+                pass.placer.isLate(destination) && pass.facts.host(destination).answers();
         if (canJudge && !mayBeUsed && pass.nowNs - sinceNs > UNUSED_NS) {
             // Only its destination can end a redeemed permit, and does so by itself.
             pass.facts.having(CellFacts.Health.FIT).stream()

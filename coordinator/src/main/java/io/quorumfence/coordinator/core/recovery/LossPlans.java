@@ -85,7 +85,8 @@ final class LossPlans {
                 .toList();
         plans.keySet().retainAll(living);
         // A host that its starts slow down would seem lost too, and all VMs at risk.
-        boolean isBlurred = !now.placer.recent.busy().isEmpty() && living.stream().anyMatch(now.placer::isLate);
+        boolean isBlurred =
+                !now.placer.recent.busy().isEmpty() && living.stream().anyMatch(now.placer::isLate);
         if (now.nowNs >= nextPlansNs && !isBlurred) {
             nextPlansNs = now.nowNs + PAUSE_NS;
             int affordable = ENTRIES_PER_STEP / Math.max(1, now.catalog.wanted().size());

@@ -228,8 +228,7 @@ final class Occupancy {
     }
 
     private Load load(HostId host) {
-        return loads.computeIfAbsent(
-                host, id -> new Load(new HashSet<>(), new Occupants(id), memoryOf(capacity(id))));
+        return loads.computeIfAbsent(host, id -> new Load(new HashSet<>(), new Occupants(id), memoryOf(capacity(id))));
     }
 
     private HostMemory memoryOf(Capacity host) {

@@ -229,7 +229,10 @@ final class Pass {
                 .filter(placer.recent.busy()::contains);
         if (sender.isPresent()) {
             return Optional.of(VmOutlook.of(
-                    entry, Phase.WAITING, StartRefusal.THROTTLED.code(), "it waits for " + sender.get() + " to answer"));
+                    entry,
+                    Phase.WAITING,
+                    StartRefusal.THROTTLED.code(),
+                    "it waits for " + sender.get() + " to answer"));
         }
         if (hold.isPresent()) {
             return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), holds.explained(hold.get(), entry)));

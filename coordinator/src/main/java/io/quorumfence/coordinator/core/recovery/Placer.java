@@ -290,14 +290,18 @@ final class Placer {
         }
         return Optional.of(report(host).capacity.trouble())
                 .filter(trouble -> !trouble.isEmpty())
-                .filter(trouble -> !(trouble.equals(Capacity.NO_ANSWER) && recent.busy().contains(host)));
+                .filter(trouble ->
+                        !(trouble.equals(Capacity.NO_ANSWER) && recent.busy().contains(host)));
     }
 
     /** Whether its agent or its libvirt does not answer in time, while nothing says that the host has failed. */
     boolean isSlow(HostId host) {
         HostFindings report = reports.get(host);
         return switch (facts.host(host).health()) {
-            case FIT -> report == null || report.isOld(nowNs) || report.capacity.trouble().equals(Capacity.NO_ANSWER);
+            case FIT ->
+                report == null
+                        || report.isOld(nowNs)
+                        || report.capacity.trouble().equals(Capacity.NO_ANSWER);
             case UNFIT -> !facts.host(host).answers() && !facts.removed().contains(host);
             case SUSPECTED, GONE -> false;
         };

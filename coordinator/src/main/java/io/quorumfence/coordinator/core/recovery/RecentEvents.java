@@ -102,8 +102,7 @@ record RecentEvents(
             arrivals.forEach((vm, arrival) -> pass.catalog
                     .vm(vm)
                     .filter(entry -> pass.runs(entry) && entry.at().host().equals(arrival.host))
-                    .ifPresent(
-                            entry -> slowNs.computeIfPresent(arrival.host, (id, ns) -> Math.max(ns, arrival.atNs))));
+                    .ifPresent(entry -> slowNs.computeIfPresent(arrival.host, (id, ns) -> Math.max(ns, arrival.atNs))));
             return slowNs.keySet().stream()
                     .filter(host -> pass.nowNs - slowNs.getOrDefault(host, pass.nowNs) > HANGING_NS)
                     .collect(Collectors.toSet());

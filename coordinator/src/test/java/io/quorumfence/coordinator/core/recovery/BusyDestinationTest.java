@@ -34,7 +34,8 @@ class BusyDestinationTest {
 
     private void slow(String what) {
         switch (what) {
-            case "libvirt" -> rig.capacities.put(H2, new Capacity(Capacity.NO_ANSWER, 4_608, 4_608, List.of(), List.of()));
+            case "libvirt" ->
+                rig.capacities.put(H2, new Capacity(Capacity.NO_ANSWER, 4_608, 4_608, List.of(), List.of()));
             case "reports" -> rig.capacities.remove(H2);
             default -> rig.set(H2, Health.UNFIT);
         }
@@ -106,14 +107,18 @@ class BusyDestinationTest {
 
     @Test
     void oneSlowAnswerOfAStorageHoldsUpNoStartButASecondOneDoes() {
-        Stream.generate(() -> rig.vm(H1)).limit(3).forEach(vm -> assertThat(rig.asks(1)).hasSize(1));
+        Stream.generate(() -> rig.vm(H1))
+                .limit(3)
+                .forEach(vm -> assertThat(rig.asks(1)).hasSize(1));
         rig.latencyMs = 3_000;
         assertThat(rig.run(2)).isEmpty();
         rig.latencyMs = 1;
         assertThat(rig.run(2)).isEmpty();
 
         rig.latencyMs = 3_000;
-        assertThat(rig.run(1)).filteredOn(RecoveryCommand.CancelRequest.class::isInstance).hasSize(3);
+        assertThat(rig.run(1))
+                .filteredOn(RecoveryCommand.CancelRequest.class::isInstance)
+                .hasSize(3);
     }
 
     @Test

@@ -74,7 +74,8 @@ public final class StartBarriers {
     /** Removes the barriers of VMs that nothing here concerns any more. */
     public void dropIf(Predicate<VmId> hasLeft, Out out) {
         // The queue of writes to tmpfs is bounded, and an earlier release may have left thousands.
-        for (VmId vm : vms().stream().filter(hasLeft).sorted().limit(DROPS_AT_ONCE).toList()) {
+        for (VmId vm :
+                vms().stream().filter(hasLeft).sorted().limit(DROPS_AT_ONCE).toList()) {
             barred.remove(vm);
             out.command(new LocalCommand.DropBarrier(vm));
         }

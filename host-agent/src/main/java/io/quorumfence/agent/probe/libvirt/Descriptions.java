@@ -62,7 +62,10 @@ final class Descriptions {
                 due.add(vm);
             }
         });
-        known.entrySet().stream().filter(old -> !old.getValue().whole()).limit(1).forEach(old -> due.add(old.getKey()));
+        known.entrySet().stream()
+                .filter(old -> !old.getValue().whole())
+                .limit(1)
+                .forEach(old -> due.add(old.getKey()));
         known.keySet().stream().limit(1).forEach(due::add);
         long beganNs = nowNs.getAsLong();
         due.stream()

@@ -48,13 +48,15 @@ public final class DiskConnection implements AutoCloseable {
         this.uri = uri;
         this.vms = vms;
         storage = new Libvirt(uri);
-        vms.listen(client -> {
-            isAlive = true;
-            client.onEnd(() -> isAlive = false);
-            client.onIoError(events::ioError);
-            client.onWriteThreshold(events::writeBegun);
-            events.connected();
-        }, events::changed);
+        vms.listen(
+                client -> {
+                    isAlive = true;
+                    client.onEnd(() -> isAlive = false);
+                    client.onIoError(events::ioError);
+                    client.onWriteThreshold(events::writeBegun);
+                    events.connected();
+                },
+                events::changed);
     }
 
     /** Connects at once. */
@@ -85,7 +87,9 @@ public final class DiskConnection implements AutoCloseable {
     /** The live definition; empty if it cannot be read, as when the VM has ended. */
     public Optional<String> xml(VmId vm) {
         try {
-            return Optional.ofNullable(vms.recent().vms().get(vm)).map(HostVms.Vm::xml).filter(xml -> !xml.isEmpty());
+            return Optional.ofNullable(vms.recent().vms().get(vm))
+                    .map(HostVms.Vm::xml)
+                    .filter(xml -> !xml.isEmpty());
         } catch (IOException e) {
             return Optional.empty();
         }

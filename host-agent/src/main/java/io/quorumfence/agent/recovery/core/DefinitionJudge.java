@@ -116,7 +116,9 @@ final class DefinitionJudge {
         }
         boolean isDefinedAgain = entries.vm(vm).filter(copy::isEditOf).isPresent();
         boolean isOld = copy.lineageOrNone().base() != null
-                || entries.life(vm).stream().flatMap(life -> life.left().stream()).anyMatch(copy.disks()::contains)
+                || entries.life(vm).stream()
+                        .flatMap(life -> life.left().stream())
+                        .anyMatch(copy.disks()::contains)
                 || Stream.concat(
                                 entries.stored(vm).copies().stream().map(StoredVm.Copy::machine),
                                 entries.vm(vm).map(VmEntry::machine).stream())
@@ -145,7 +147,8 @@ final class DefinitionJudge {
                                 .filter(last -> last.presence() == StoredVm.Presence.ENDED && last.run() >= copy.run())
                                 .filter(last -> isStray || last.host().equals(self))
                                 .map(StoredVm.Copy::version),
-                        entry.filter(last -> last.home().equals(self) && KeptDefinitions.isTransient(last))
+                        entry
+                                .filter(last -> last.home().equals(self) && KeptDefinitions.isTransient(last))
                                 .map(VmEntry::stamp)
                                 .stream())
                 .max(Comparator.naturalOrder());

@@ -39,8 +39,7 @@ public final class EarlyChecks<T> {
     public void asked(GrantAsked asked, VmStarter starter, Function<StartStep.Check, T> begin, long nowNs) {
         begun.values()
                 .removeIf(one -> nowNs - one.sinceNs() > VALID_NS
-                        || (one.entry().vm().equals(asked.vm())
-                                && !one.basis().equals(asked.basis())));
+                        || (one.entry().vm().equals(asked.vm()) && !one.basis().equals(asked.basis())));
         if (RecoveryCalls.isDirect(asked.requestId())
                 && asked.destination().equals(self)
                 && asked.basis() instanceof PermitBasis.ProvenClaim proof
@@ -50,8 +49,7 @@ public final class EarlyChecks<T> {
                     .filter(entry -> entry.at().host().equals(asked.lastHost()))
                     .ifPresent(entry -> starter.checkOf(entry, Optional.of(proof.token()))
                             .map(begin)
-                            .ifPresent(handle ->
-                                    begun.put(asked.vm(), new Begun<>(proof, entry, nowNs, handle))));
+                            .ifPresent(handle -> begun.put(asked.vm(), new Begun<>(proof, entry, nowNs, handle))));
         }
     }
 

@@ -454,7 +454,8 @@ public final class HostCatalog {
     /** No host has had this life yet, so none takes the VM for one that it has forgotten. */
     void beginLife(VmId vm) {
         boolean isKnown = catalog.knows(vm);
-        boolean replaces = !isKnown || (catalog.isDeleted(vm) && catalog.isBehind(vm).isEmpty());
+        boolean replaces =
+                !isKnown || (catalog.isDeleted(vm) && catalog.isBehind(vm).isEmpty());
         long stamp = isKnown || recordVersion > 0 ? Math.max(stamp(vm), copies.stamp(vm)) : 0;
         catalog.merge(new Life(vm, self, stamp, replaces ? catalog.forgottenUpTo() : 0));
         ownStamp = Math.max(ownStamp, stamp);

@@ -156,7 +156,9 @@ final class DomainReader {
             parts.addAll(state.parts());
             if (isActive && known.balloon.filter(BalloonXml::isUnconfirmed).isPresent()) {
                 // A process that has just been killed has no size, and libvirt may still list it.
-                usedMiB = QemuProcess.of(known.profile.name()).map(QemuProcess::usedMiB).or(() -> usedMiB);
+                usedMiB = QemuProcess.of(known.profile.name())
+                        .map(QemuProcess::usedMiB)
+                        .or(() -> usedMiB);
             }
             known.balloon.ifPresent(balloon -> parts.add(balloon.part(usedMiB)));
             return new Description(

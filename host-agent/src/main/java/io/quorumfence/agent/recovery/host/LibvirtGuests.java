@@ -38,7 +38,6 @@ public final class LibvirtGuests implements GuestAccess {
     /** libvirt's error codes for a timeout differ between releases, and its texts between languages. */
     private static final long TIMED_OUT_NS = TimeUnit.SECONDS.toNanos(AGENT_TIMEOUT_S - 1);
 
-
     private final HostVms vms;
     private final Libvirt guests;
     private final Libvirt networkDriver;

@@ -44,7 +44,8 @@ final class Overlays {
         private final Map<Path, Path> backing = new HashMap<>();
 
         synchronized Map<Path, Path> backingFiles(Set<Path> images) throws IOException {
-            List<Path> unread = images.stream().filter(image -> !read.contains(image)).toList();
+            List<Path> unread =
+                    images.stream().filter(image -> !read.contains(image)).toList();
             backing.putAll(Qcow2.backingFiles(unread));
             read.addAll(unread);
             Map<Path, Path> found = new HashMap<>(backing);

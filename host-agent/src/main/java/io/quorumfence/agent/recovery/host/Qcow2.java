@@ -54,8 +54,8 @@ final class Qcow2 {
         }
         Program lane = Program.isolated(
                 List.of(Natives.directory().resolve("qf-lane").toString(), "--heads", Integer.toString(size)));
-        try (DataInputStream out =
-                new DataInputStream(lane.stream(files.stream().map(file -> file + "\0").collect(Collectors.joining())))) {
+        try (DataInputStream out = new DataInputStream(
+                lane.stream(files.stream().map(file -> file + "\0").collect(Collectors.joining())))) {
             for (Path file : files) {
                 int length = out.readInt();
                 byte[] head = new byte[Math.max(0, length)];

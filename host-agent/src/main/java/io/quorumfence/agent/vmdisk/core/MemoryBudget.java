@@ -28,8 +28,7 @@ final class MemoryBudget {
 
     void listed(List<RunningVm> vms, long nowNs) {
         long newNs = running == null ? nowNs - GROWING_NS : nowNs;
-        arrivedNs = vms.stream()
-                .collect(Collectors.toMap(RunningVm::vm, vm -> arrivedNs.getOrDefault(vm.vm(), newNs)));
+        arrivedNs = vms.stream().collect(Collectors.toMap(RunningVm::vm, vm -> arrivedNs.getOrDefault(vm.vm(), newNs)));
         running = vms;
         reserved.keySet().removeAll(arrivedNs.keySet());
     }

@@ -21,7 +21,8 @@ class SightingTest {
 
     @Test
     void aLatchedBeatIsNoSignOfLifeButEndsTheTimeInWhichItMayHaveRenewed() {
-        Sighting seen = Sighting.first(beat(LIFE, HostPhase.JOINED, 1), 5).read(beat(LIFE, HostPhase.LATCHED, 40), 24, 24);
+        Sighting seen =
+                Sighting.first(beat(LIFE, HostPhase.JOINED, 1), 5).read(beat(LIFE, HostPhase.LATCHED, 40), 24, 24);
         assertThat(seen.seenNs(LIFE)).isEqualTo(5);
         assertThat(seen.renewedBeforeNs(LIFE)).isEqualTo(24);
     }
@@ -43,7 +44,8 @@ class SightingTest {
 
     @Test
     void aLowerBeatIsNeverAChange() {
-        Sighting seen = Sighting.first(beat(LIFE, HostPhase.JOINED, 9), 5).read(beat(LIFE, HostPhase.LATCHED, 8), 24, 24);
+        Sighting seen =
+                Sighting.first(beat(LIFE, HostPhase.JOINED, 9), 5).read(beat(LIFE, HostPhase.LATCHED, 8), 24, 24);
         assertThat(seen.renewedBeforeNs(LIFE)).isEqualTo(5);
     }
 

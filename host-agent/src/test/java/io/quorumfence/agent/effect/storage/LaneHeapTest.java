@@ -50,8 +50,8 @@ class LaneHeapTest {
             Path directory = Path.of(words[1]);
             StorageSpec storage = new StorageSpec(
                     new StorageId("s1"), directory.resolve("storage").toString(), Optional.empty());
-            try (LaneProcess lane =
-                    LaneProcess.start(Path.of(words[0]).resolve("qf-lane"), directory.resolve("lock"), storage, List.of())) {
+            try (LaneProcess lane = LaneProcess.start(
+                    Path.of(words[0]).resolve("qf-lane"), directory.resolve("lock"), storage, List.of())) {
                 LaneReply reply = lane.run(LaneOp.read(new Layout.Range(0, BYTES)));
                 System.out.print("read " + reply.reads().get(0).remaining());
             }

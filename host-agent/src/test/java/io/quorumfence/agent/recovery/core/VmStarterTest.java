@@ -63,7 +63,8 @@ class VmStarterTest {
         EarlyChecks<String> early = new EarlyChecks<>(CoreHost.H1);
         String request = RecoveryCalls.REQUEST_PREFIX + "1" + RecoveryCalls.DIRECT_SUFFIX;
         GrantAsked asked = new GrantAsked(new ReplyId(1), request, CoreHost.VM, CoreHost.H1, CoreHost.H1, basis, 1_000);
-        early.asked(asked, starter, check -> "begun after claim " + check.proof().orElseThrow(), host.nowNs);
+        early.asked(
+                asked, starter, check -> "begun after claim " + check.proof().orElseThrow(), host.nowNs);
         meanwhile.run();
         RecoveryCalls.Start order = host.order();
         starter.order(order, host.cell());

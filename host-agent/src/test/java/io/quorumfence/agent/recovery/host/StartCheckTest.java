@@ -103,7 +103,9 @@ class StartCheckTest {
         assertThat(found(check, Optional.of(FIRST))).isEmpty();
 
         Path ofAnotherHost = overlay("s2", disk.toString());
-        assertThat(found(check, Optional.of(FIRST))).as("it lists no directory again").isEmpty();
+        assertThat(found(check, Optional.of(FIRST)))
+                .as("it lists no directory again")
+                .isEmpty();
         assertThat(found(check, Optional.of(SECOND))).contains(ofAnotherHost.toString());
     }
 

@@ -80,8 +80,8 @@ public final class CatalogFiles {
                 new HostCommand.ListCatalog(),
                 names -> {
                     onDisk.addAll(names);
-                    Comparator<String> order = Comparator.comparing(
-                            name -> name.equals(COPIES) ? -2 : List.of(KEPT, PROGRESS).indexOf(name));
+                    Comparator<String> order = Comparator.comparing(name ->
+                            name.equals(COPIES) ? -2 : List.of(KEPT, PROGRESS).indexOf(name));
                     load(names.stream().sorted(order).toList(), done, failed);
                 },
                 failed);
@@ -167,7 +167,10 @@ public final class CatalogFiles {
         Catalog.Lives forgotten = new Catalog.Lives(List.of(), lives.forgotten(), null);
         progress.merge(new Catalog.Sync(List.of(), sync.reached(), sync.omitted(), sync.spread(), forgotten, null));
         if (progress.sequence() != before) {
-            files.put(PROGRESS, new Bundle(List.of(), List.of(), List.of(), progress.since(0).sync()));
+            files.put(
+                    PROGRESS,
+                    new Bundle(
+                            List.of(), List.of(), List.of(), progress.since(0).sync()));
         }
         onDisk.addAll(files.keySet());
         List<String> obsolete = kept == null

@@ -40,10 +40,12 @@ final class DiskQuestion {
             begunNs = agenda.nowNs;
             attempt(request);
         };
-        ordered.ifPresentOrElse(first, () -> agenda.issue(
-                new HostCommand.ReadImages(asked.images()),
-                request -> agenda.await(feeds::hasTriedAll, DiskGuard.PEERS_NS, () -> first.accept(request)),
-                agenda.failing(asked.caller())));
+        ordered.ifPresentOrElse(
+                first,
+                () -> agenda.issue(
+                        new HostCommand.ReadImages(asked.images()),
+                        request -> agenda.await(feeds::hasTriedAll, DiskGuard.PEERS_NS, () -> first.accept(request)),
+                        agenda.failing(asked.caller())));
     }
 
     private void attempt(DiskGuard.Request request) {

@@ -37,17 +37,21 @@ final class HealthLooks {
                     LINKS_NS,
                     () -> new HostCommand.ReadLinks(core.catalog().entries().wanted()),
                     dead -> core.checks().linksRead(dead, agenda.nowNs));
-            agenda.repeat(GUESTS_NS, HostCommand.ReadGuests::new, seen -> guests.observed(
-                            seen.panics(), seen.hasDiskTrouble(), seen.anyDiskTrouble(), agenda.nowNs)
-                    .forEach(ask -> ask(ask, answer -> guests.answered(ask, answer, agenda.nowNs))));
+            agenda.repeat(
+                    GUESTS_NS,
+                    HostCommand.ReadGuests::new,
+                    seen -> guests.observed(seen.panics(), seen.hasDiskTrouble(), seen.anyDiskTrouble(), agenda.nowNs)
+                            .forEach(ask -> ask(ask, answer -> guests.answered(ask, answer, agenda.nowNs))));
         }
     }
 
     /** Takes a coordinator's order. The guest is asked once more before it is reset. */
     Receipt reset(RecoveryCalls.Run run) {
         Optional<Guests.Ask> question = guests.order(run, agenda.nowNs);
-        question.ifPresent(ask -> ask(ask, answer -> guests.confirmed(ask, answer, agenda.nowNs)
-                .ifPresentOrElse(cause -> reset(ask, cause), () -> guests.resetEnded(ask))));
+        question.ifPresent(ask -> ask(
+                ask,
+                answer -> guests.confirmed(ask, answer, agenda.nowNs)
+                        .ifPresentOrElse(cause -> reset(ask, cause), () -> guests.resetEnded(ask))));
         return question.isPresent() ? Receipt.ACCEPTED : new Receipt(false, "the guest is not to be reset now");
     }
 

@@ -145,7 +145,11 @@ public final class HostRecovery {
         } else if (input instanceof HostInput.VmsChanged) {
             scans.soon();
         } else if (input instanceof HostInput.Called call) {
-            agenda.serve(call.caller(), () -> true, 0, () -> Objects.requireNonNull(handlers.get(call.path())).accept(call));
+            agenda.serve(
+                    call.caller(),
+                    () -> true,
+                    0,
+                    () -> Objects.requireNonNull(handlers.get(call.path())).accept(call));
         } else if (input instanceof HostInput.Lookup<?> lookup) {
             lookUp(lookup);
         } else if (input instanceof HostInput.PermitAsked permit) {
@@ -174,9 +178,12 @@ public final class HostRecovery {
         }
     }
 
-
     private <R> void lookUp(HostInput.Lookup<R> it) {
-        agenda.serve(it.caller(), () -> true, 0, () -> agenda.reply(it.caller(), it.question().apply(catalog)));
+        agenda.serve(
+                it.caller(),
+                () -> true,
+                0,
+                () -> agenda.reply(it.caller(), it.question().apply(catalog)));
     }
 
     private void heard(HostInput.Heard heard) {
@@ -255,8 +262,8 @@ public final class HostRecovery {
 
     private void awaitPublication(HostInput.PublicationAsked asked) {
         long askedNs = agenda.nowNs;
-        BooleanSupplier isPublished =
-                () -> !isEnabled || (scans.hasScannedSince(askedNs) && core.catalog().isPublished());
+        BooleanSupplier isPublished = () ->
+                !isEnabled || (scans.hasScannedSince(askedNs) && core.catalog().isPublished());
         scans.soon();
         agenda.await(isPublished, asked.limitNs(), () -> agenda.reply(asked.caller(), isPublished.getAsBoolean()));
     }
@@ -272,10 +279,15 @@ public final class HostRecovery {
     private void checkDefinition(HostInput.StartAsked asked) {
         VmId vm = asked.vm();
         long limitNs = core.dependsOnPeers(vm) ? NEWS_WAIT_NS : 0;
-        agenda.serve(asked.caller(), this::hasPeersNews, limitNs, () -> agenda.reply(
+        agenda.serve(
                 asked.caller(),
-                new HostInput.Admission(
-                        core.startRefusal(vm, asked.incoming(), agenda.cell()), core.firmwareFor(vm, agenda.cell()))));
+                this::hasPeersNews,
+                limitNs,
+                () -> agenda.reply(
+                        asked.caller(),
+                        new HostInput.Admission(
+                                core.startRefusal(vm, asked.incoming(), agenda.cell()),
+                                core.firmwareFor(vm, agenda.cell()))));
     }
 
     private Migration migration(RecoveryCalls.Migrate order) {
@@ -294,14 +306,20 @@ public final class HostRecovery {
         });
         order(RecoveryCalls.RESET, RecoveryCalls.Run.class, health::reset);
         order(StopCalls.STOP, StopCalls.Stop.class, stop -> core.stops().order(stop, agenda.nowNs));
-        order(StopCalls.CELL, StopCalls.CellOrder.class, all -> core.cellShutdown().order(all, agenda.nowNs));
+        order(
+                StopCalls.CELL,
+                StopCalls.CellOrder.class,
+                all -> core.cellShutdown().order(all, agenda.nowNs));
         order(InventoryCalls.DISCARD, RecoveryCalls.Run.class, core.inquiries()::discard);
         order(InventoryCalls.INQUIRE, InventoryCalls.Inquiry.class, inquiry -> {
             scans.soon();
             return core.inquiries().ask(inquiry, agenda.nowNs);
         });
         accept(RecoveryCalls.EDIT, RecoveryCalls.Edit.class, edit -> core.edit(edit, agenda.cell()));
-        accept(RecoveryCalls.PROCEED, RecoveryCalls.Shutdown.class, any -> core.shutdown().proceed());
+        accept(
+                RecoveryCalls.PROCEED,
+                RecoveryCalls.Shutdown.class,
+                any -> core.shutdown().proceed());
         accept(RecoveryCalls.RAISE, RecoveryCalls.Alerts.class, raised -> relay(ownAlerts, raised.alerts()));
         accept(
                 RecoveryCalls.MEMORY,
@@ -310,9 +328,17 @@ public final class HostRecovery {
     }
 
     private void serveMembers() {
-        serve(CHANGES, true, Cursor.class, (cursor, caller) -> agenda.await(
-                () -> feeds.hasNews(cursor), FEED_WAIT_NS, () -> agenda.reply(caller, feeds.since(cursor))));
-        answer(DEFINITIONS, true, Bundle.Request.class, request -> core.catalog().bundle(request.vms(), null));
+        serve(
+                CHANGES,
+                true,
+                Cursor.class,
+                (cursor, caller) -> agenda.await(
+                        () -> feeds.hasNews(cursor), FEED_WAIT_NS, () -> agenda.reply(caller, feeds.since(cursor))));
+        answer(
+                DEFINITIONS,
+                true,
+                Bundle.Request.class,
+                request -> core.catalog().bundle(request.vms(), null));
         answer(VmLookup.PATH, true, VmLookup.Request.class, request -> VmLookup.of(request, core, agenda.cell()));
         answer(VmLookup.DEFINED, true, VmLookup.Defined.class, choice -> {
             core.defined(choice, agenda.nowNs);
@@ -354,8 +380,10 @@ public final class HostRecovery {
     private void poll(RecoveryCalls.Poll poll, Caller<Record> caller) {
         enableIf(true);
         relay(polledAlerts, poll.alerts());
-        agenda.await(() -> isLoaded, Agenda.YEARS, () -> agenda.await(
-                () -> feeds.hasNews(poll.cursor()), Agenda.SECOND, () -> {
+        agenda.await(
+                () -> isLoaded,
+                Agenda.YEARS,
+                () -> agenda.await(() -> feeds.hasNews(poll.cursor()), Agenda.SECOND, () -> {
                     RecoveryCalls.Feed feed = feeds.since(poll.cursor());
                     agenda.issue(
                             new HostCommand.Assess(core.surveyed()),
@@ -379,7 +407,10 @@ public final class HostRecovery {
                         found.availableMiB(),
                         found.missing(),
                         core.mover().underWay(),
-                        found.usage().filter(any -> trouble.isEmpty()).map(survey::with).orElse(survey)),
+                        found.usage()
+                                .filter(any -> trouble.isEmpty())
+                                .map(survey::with)
+                                .orElse(survey)),
                 Capability.announced(),
                 core.cellShutdown().progress(agenda.nowNs));
     }

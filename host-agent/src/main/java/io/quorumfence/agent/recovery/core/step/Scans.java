@@ -170,8 +170,8 @@ final class Scans {
             LastRun run = new LastRun(entry.vm(), entry.profile().name(), core.publishedFirmware(entry.vm()));
             agenda.issue(
                     new HostCommand.FindCrash(run),
-                    crash -> crash.filter(any ->
-                                    core.unattendedEnds(agenda.cell(), agenda.nowNs).contains(entry))
+                    crash -> crash.filter(any -> core.unattendedEnds(agenda.cell(), agenda.nowNs)
+                                    .contains(entry))
                             .ifPresent(firmware -> {
                                 agenda.warn("recovery: VM " + run.name() + " (" + run.vm()
                                         + ") has crashed while libvirt does not answer");
@@ -192,8 +192,10 @@ final class Scans {
             VmId vm = receive.launch().vm();
             agenda.attempt(new HostCommand.Apply(action), why -> {
                 why.ifPresentOrElse(
-                        one -> agenda.warn("Recovery cannot define the stopped VM " + vm + " on this host: " + one.why()),
-                        () -> agenda.info("The stopped VM " + vm + " is now defined on this host, as an operator has asked."));
+                        one -> agenda.warn(
+                                "Recovery cannot define the stopped VM " + vm + " on this host: " + one.why()),
+                        () -> agenda.info(
+                                "The stopped VM " + vm + " is now defined on this host, as an operator has asked."));
                 refresh(vm);
                 core.inquiries().received(vm, why.map(Call.Failure::why), agenda.nowNs);
             });
@@ -233,8 +235,11 @@ final class Scans {
 
     private void once(HostAction action, VmId vm, String what) {
         if (resting.add(action)) {
-            apply(action, vm, what, why -> agenda.after(
-                    why.isEmpty() ? Agenda.SECOND : RETRY_NS, () -> resting.remove(action)));
+            apply(
+                    action,
+                    vm,
+                    what,
+                    why -> agenda.after(why.isEmpty() ? Agenda.SECOND : RETRY_NS, () -> resting.remove(action)));
         }
     }
 

@@ -68,10 +68,12 @@ final class Starts {
                     CHECK_S * Agenda.SECOND,
                     () -> Agenda.orElse(() -> next.accept(checked(order, check)), refused));
         } else if (step instanceof StartStep.Redeem redeem) {
-            agenda.after(redeem.afterNs(), () -> agenda.issue(
-                    new HostCommand.Redeem(order.permit(), order.vm()),
-                    refusal -> next.accept(starter.redeemed(order, refusal, agenda.cell(), agenda.nowNs)),
-                    refused));
+            agenda.after(
+                    redeem.afterNs(),
+                    () -> agenda.issue(
+                            new HostCommand.Redeem(order.permit(), order.vm()),
+                            refusal -> next.accept(starter.redeemed(order, refusal, agenda.cell(), agenda.nowNs)),
+                            refused));
         } else if (step instanceof StartStep.Start start) {
             agenda.issue(
                     new HostCommand.Launch(connection, start.launch()),

@@ -46,8 +46,8 @@ final class Stopping {
         log(now);
         saved = now;
         agenda.attempt(now, failure -> {
-            failure.ifPresent(one -> agenda.warn(
-                    "if this agent restarts, the guests that it is stopping will stay off: " + one.why()));
+            failure.ifPresent(one ->
+                    agenda.warn("if this agent restarts, the guests that it is stopping will stay off: " + one.why()));
             carryOut(due);
         });
     }
@@ -60,8 +60,9 @@ final class Stopping {
         }
         now.guests().stream()
                 .filter(stop -> stop.order().deadlineMs() > 0 && !saved.guests().contains(stop))
-                .forEach(stop -> agenda.info("asking the guest of VM " + stop.order().vm() + " to shut down within "
-                        + Phrases.roughly(stop.order().deadlineMs())));
+                .forEach(stop ->
+                        agenda.info("asking the guest of VM " + stop.order().vm() + " to shut down within "
+                                + Phrases.roughly(stop.order().deadlineMs())));
     }
 
     private void carryOut(RecoveryCore.DueStops due) {

@@ -6,7 +6,6 @@ import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
-import io.quorumfence.agent.recovery.core.step.Call;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
@@ -32,7 +31,8 @@ class HostRecoveryTest {
     private static final UUID BOOT = new UUID(0, 1);
     private static final VmId VM = new VmId(new UUID(0, 1));
     /** The fencing core's latest list lacks the VM. */
-    private static final Scan.Cell CELL = new Scan.Cell(Optional.empty(), Set.of(), true, Set.of(), Optional.of(Set.of()));
+    private static final Scan.Cell CELL =
+            new Scan.Cell(Optional.empty(), Set.of(), true, Set.of(), Optional.of(Set.of()));
 
     private final RecoveryCore core = new RecoveryCore(H1, BOOT, List.of());
     private final HostRecovery recovery = new HostRecovery(core, "process");

@@ -15,7 +15,9 @@ class RecentAlertsTest {
         alerts.reported(List.of(new ActiveAlert("recovery-held", "db", AlertSubject.CELL)), 0);
         alerts.reported(List.of(new ActiveAlert("recovery-held", "db, web", AlertSubject.CELL)), 1);
         alerts.reported(List.of(), 2);
-        assertThat(alerts.standing(3).toList()).extracting(StatusMessage.Alert::text).containsExactly("db, web");
+        assertThat(alerts.standing(3).toList())
+                .extracting(StatusMessage.Alert::text)
+                .containsExactly("db, web");
         assertThat(alerts.standing(RecentAlerts.KEPT_NS + 2).toList()).isEmpty();
     }
 }
