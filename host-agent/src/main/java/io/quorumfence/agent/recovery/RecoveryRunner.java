@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** The one thread that steps {@link HostRecovery}, and hands its commands to the adapters. Any thread may give input. */
+/** The one thread that steps {@link HostRecovery} and hands its commands to adapters. Any thread may give input. */
 final class RecoveryRunner implements Runnable {
 
     /** For a command that does not block. */

@@ -26,6 +26,8 @@ final class Replica {
 
     final Map<VmId, String> names = new HashMap<>();
     final List<String> written = new ArrayList<>();
+    int failingSaves;
+    long nowNs;
     private final RecoveryCore core;
     private final HostRecovery recovery;
     private final Path directory;
@@ -57,12 +59,17 @@ final class Replica {
     }
 
     void step(HostInput input) {
-        recovery.step(input, () -> new Scan.Cell(Optional.empty(), Set.of(), true), 0)
+        recovery.step(input, () -> new Scan.Cell(Optional.empty(), Set.of(), true), nowNs)
                 .forEach(this::carryOut);
     }
 
     @SuppressWarnings("unchecked")
     private <R> void carryOut(Call<R> call) {
+        if (call.command() instanceof HostCommand.SaveCatalog && failingSaves > 0) {
+            failingSaves--;
+            step(call.failed(Call.Failure.of("No space left on device")));
+            return;
+        }
         try {
             result(call.command()).ifPresent(result -> step(call.succeeded((R) result)));
         } catch (IOException e) {

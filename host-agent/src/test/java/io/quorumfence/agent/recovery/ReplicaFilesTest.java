@@ -27,6 +27,7 @@ import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -281,6 +282,12 @@ class ReplicaFilesTest {
         long forgotten = last.call(core -> core.catalog().entries().forgotten(H2));
         assertThat(forgotten).isEqualTo(count - 1_000);
 
+        Path list = directory.resolve("kept-vms");
+        Path aside = Files.move(list, directory.resolve("aside"));
+        forgotten = loaded(directory).call(core -> core.catalog().entries().forgotten(H2));
+        assertThat(forgotten).as("without the list, no lost file would be noticed").isZero();
+        Files.move(aside, list, StandardCopyOption.REPLACE_EXISTING);
+
         Files.delete(directory.resolve("vm-" + new UUID(9, count) + ".json"));
         forgotten = loaded(directory).call(core -> core.catalog().entries().forgotten(H2));
         assertThat(forgotten).as("a lost file must not pass for a forgotten VM").isZero();
@@ -291,6 +298,25 @@ class ReplicaFilesTest {
             long nowNs = TimeUnit.MINUTES.toNanos(minute);
             in.run(core -> core.scanned(new Scan(nowNs, CELL, Map.of(), Map.of(), Map.of(), Map.of()), nowNs));
         }
+    }
+
+    @Test
+    void anEntryWhoseSaveFailedIsWrittenAtTheNextAttempt() {
+        replica.failingSaves = 1;
+        int count = Catalog.PAGE_ROWS + 1;
+        replica.run(core -> {
+            for (int run = 1; run <= count; run++) {
+                VmEntry.Location at = new VmEntry.Location(H2, new UUID(0, 2), run);
+                VmEntry entry = VmEntry.first(new VmId(new UUID(9, run)), at, VmProfile.plain("v" + run, 1));
+                Bundle.Vm vm = new Bundle.Vm(entry, new Definition("<domain/>", "", false));
+                core.catalog().merge(new Bundle(List.of(vm), List.of(), List.of(), null));
+            }
+        });
+        assertThat(replica.written).isEmpty();
+
+        replica.nowNs += TimeUnit.SECONDS.toNanos(11);
+        replica.step(new HostInput.Tick());
+        assertThat(loaded(directory).all().vms()).hasSize(count);
     }
 
     @Test

@@ -9,8 +9,8 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one host within one decision, for placement and for the disk watch. Each size of huge pages is counted by itself, apart from ordinary
- * memory. An older agent reports no pools, so all its memory counts as ordinary, for any VM.
+ * The memory of one host within one decision, for placement and for the disk watch. Each size of huge pages is counted
+ * by itself, apart from ordinary memory. An older agent reports no pools, so all its memory counts as ordinary.
  */
 public final class HostMemory {
     /** The page size that stands for ordinary memory. */

@@ -12,6 +12,7 @@ import io.quorumfence.coordinator.core.Reason;
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.recovery.CellFacts.Health;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
@@ -74,6 +75,23 @@ class BusyDestinationTest {
         assertThat(rig.outlook(vm).phase()).isEqualTo(Phase.BLOCKED);
         assertThat(Stream.of(H1, H2, H3).flatMap(host -> rig.planner.alertsFor(host).stream()))
                 .anyMatch(alert -> alert.code().equals("recovery-blocked"));
+    }
+
+    @Test
+    void aVmWaitsForTheReportOfABusyHostWhoseBeatHasNamedItsStart() {
+        VmEntry vm = rig.vm(H1);
+        rig.grant(vm, H2);
+        rig.run(1);
+        rig.permits.clear();
+        rig.catalog.merge(
+                new Catalog.Sync(List.of(new Catalog.Change(vm.vm(), vm.run() + 1, 0, H2)), List.of(), List.of()));
+
+        assertThat(rig.asks(3)).isEmpty();
+        assertThat(rig.outlook(vm).phase()).isEqualTo(Phase.WAITING);
+        assertThat(rig.outlook(vm).detail()).isEqualTo("it waits for h2 to answer");
+
+        rig.run(120);
+        assertThat(rig.outlook(vm).phase()).isEqualTo(Phase.HELD);
     }
 
     @Test
