@@ -226,7 +226,8 @@ final class Pass {
         // The beats of a host that has just started the VM may be quicker than its report.
         Optional<HostId> sender = hold.filter(any -> any.code().equals(Machine.Hold.BEHIND))
                 .flatMap(any -> catalog.isBehind(entry.vm()))
-                .filter(placer.recent.busy()::contains);
+                .filter(placer.recent.busy()::contains)
+                .filter(host -> facts.host(host).health() == CellFacts.Health.FIT);
         if (sender.isPresent()) {
             return Optional.of(VmOutlook.of(
                     entry,
