@@ -303,6 +303,16 @@ class ReplicaFilesTest {
     }
 
     @Test
+    void aHostThatHasForgottenNothingKnowsAfterARestartHowFarItHadCome() {
+        run();
+        replica.run(core -> core.catalog().fed(H2, new Catalog().page(0).changes()));
+        long reached = replica.call(core -> core.catalog().entries().reached(H1));
+
+        long loaded = loaded(directory).call(core -> core.catalog().entries().reached(H1));
+        assertThat(loaded).isPositive().isEqualTo(reached);
+    }
+
+    @Test
     void anEntryWhoseSaveFailedIsWrittenAtTheNextAttempt() {
         replica.failingSaves = 1;
         int count = Catalog.PAGE_ROWS + 1;

@@ -57,6 +57,7 @@ record RecentEvents(
         /** The boot of each host that was last seen neither drained nor shutting down. */
         private final Map<HostId, Optional<UUID>> inService = new HashMap<>();
 
+        private Set<HostId> busy = Set.of();
         private boolean hasBegun;
 
         /** Call it at the end of a step. */
@@ -84,9 +85,12 @@ record RecentEvents(
                     .filter(vm -> pass.nowNs - vm.getValue().atNs <= vm.getValue().growsNs)
                     .collect(Collectors.toMap(Map.Entry::getKey, vm -> vm.getValue().host));
             Set<HostId> hanging = hanging(pass);
-            Set<HostId> busy = arrivals.values().stream()
+            // Starts do not explain a slowness that began before them.
+            Set<HostId> before = busy;
+            busy = arrivals.values().stream()
                     .filter(arrival -> arrival.growsNs == BOOT_NS && pass.nowNs - arrival.atNs <= BUSY_NS)
                     .map(Arrival::host)
+                    .filter(host -> before.contains(host) || !slowNs.containsKey(host))
                     .filter(host -> pass.facts.host(host).health() == CellFacts.Health.FIT && !hanging.contains(host))
                     .collect(Collectors.toSet());
             return new RecentEvents(

@@ -95,6 +95,19 @@ class BusyDestinationTest {
     }
 
     @Test
+    void aHostThatWasSlowBeforeItsFirstStartIsNoDestination() {
+        rig.run(1);
+        slow("libvirt");
+        rig.run(2);
+        VmEntry vm = rig.vm(H1);
+        rig.grant(vm, H2);
+        rig.run(2);
+        rig.permits.clear();
+
+        assertThat(rig.asks(5)).isEmpty();
+    }
+
+    @Test
     void aHostThatHangsInItsStartsLosesItsPermitAndItsQueue() {
         VmEntry first = rig.vm(H1);
         rig.vm(H1);

@@ -129,7 +129,8 @@ public final class CatalogFiles {
     /** Whether the disk has all that this file of progress claims. */
     private boolean isTrue(Bundle claims) {
         Catalog.Lives lives = claims.sync() == null ? null : claims.sync().lives();
-        return isWhole && (hasKept || lives == null || lives.forgotten().isEmpty());
+        boolean hasForgotten = lives != null && lives.forgotten().stream().anyMatch(row -> row.stamp() > 0);
+        return isWhole && (hasKept || !hasForgotten);
     }
 
     private void saveChanges(Consumer<Call.Failure> failed) {
