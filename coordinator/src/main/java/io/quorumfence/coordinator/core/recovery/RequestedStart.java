@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmRequest.Outcome;
 import io.quorumfence.model.Capability;
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
@@ -92,10 +93,16 @@ final class RequestedStart {
             offer(pass);
         }
         // A failure is final only when no order can start the VM any more.
-        if (orderedPermits.isEmpty()
-                || (pass.nowNs - orderedNs > RECORD_NS
-                        && pass.facts.permits().stream().noneMatch(permit -> orderedPermits.contains(permit.id())))) {
+        Optional<HostId> ordered = pass.facts.permits().stream()
+                .filter(permit -> orderedPermits.contains(permit.id()))
+                .map(PermitView::destination)
+                .findFirst();
+        if (orderedPermits.isEmpty() || (pass.nowNs - orderedNs > RECORD_NS && ordered.isEmpty())) {
             failure.ifPresent(request::end);
+        } else if (pass.nowNs - request.askedNs > DEADLINE_NS) {
+            ordered.filter(host -> !pass.facts.host(host).answers())
+                    .ifPresent(host -> request.end(request.failure(
+                            "the agent of " + host + " got the order and no longer answers, so the VM may run there")));
         }
         return failure.isEmpty();
     }
