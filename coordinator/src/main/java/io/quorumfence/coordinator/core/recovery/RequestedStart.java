@@ -1,8 +1,8 @@
 package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmRequest.Outcome;
-import io.quorumfence.model.Capability;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
