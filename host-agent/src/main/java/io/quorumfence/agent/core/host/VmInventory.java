@@ -104,11 +104,6 @@ public final class VmInventory implements InventoryView {
         return false;
     }
 
-    /** Whether a VM has a process in this list that had none in the last one. */
-    public boolean showsNewProcess(LocalObservation.VmsListed listed) {
-        return listed.vms().stream().anyMatch(seen -> seen.pid() > 0 && !runs(seen.vm()));
-    }
-
     public void listed(LocalObservation.VmsListed listed) {
         lastComplete = listed.complete() ? listed.vms() : lastComplete;
         // A VM that has appeared since libvirt last answered is not described, so its last writes cannot be awaited.

@@ -13,7 +13,6 @@ import io.quorumfence.model.VmTraits;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -48,13 +47,8 @@ final class DeclaredClasses {
     private final InventoryView inventory;
     private final LeaseView lease;
 
-    /** Which definitions were taken to the record; copied before a change. */
-    private Map<VmId, Taken> taken = Map.of();
-
-    /** The list and the definitions for which nothing was left to do. */
-    private List<VmSeen> doneVms = List.of();
-
-    private Map<VmId, VmTraits> doneTraits = Map.of();
+    /** Which definitions were taken to the record. */
+    private final Map<VmId, Taken> taken = new HashMap<>();
 
     DeclaredClasses(AgentContext context, RecordClient replica, InventoryView inventory, LeaseView lease) {
         this.context = context;
@@ -65,9 +59,7 @@ final class DeclaredClasses {
 
     DeclaredClasses copy(AgentContext context, RecordClient replica, InventoryView inventory, LeaseView lease) {
         DeclaredClasses twin = new DeclaredClasses(context, replica, inventory, lease);
-        twin.taken = taken;
-        twin.doneVms = doneVms;
-        twin.doneTraits = doneTraits;
+        twin.taken.putAll(taken);
         return twin;
     }
 
@@ -75,15 +67,7 @@ final class DeclaredClasses {
         if (inventory.traits().isEmpty() || !lease.lives(nowNs) || !replica.isRead()) {
             return;
         }
-        boolean isDone = doneVms.equals(inventory.vms()) && doneTraits.equals(inventory.traits());
-        // The next comparison of equal lists then finds the same object.
-        doneVms = inventory.vms();
-        doneTraits = inventory.traits();
-        if (isDone) {
-            return;
-        }
         CellRecord record = replica.known().orElseThrow();
-        taken = new HashMap<>(taken);
         for (VmSeen seen : inventory.vms()) {
             VmTraits traits = inventory.traits().get(seen.vm());
             if (traits != null && seen.pid() > 0) {
@@ -93,8 +77,6 @@ final class DeclaredClasses {
         if (taken.size() > inventory.vms().size()) {
             taken.keySet().removeIf(vm -> !inventory.lists(vm));
         }
-        taken = Map.copyOf(taken);
-        doneTraits = taken.values().stream().anyMatch(Taken::due) ? Map.of() : doneTraits;
     }
 
     private void take(VmSeen seen, DeclaredClass declared, CellRecord record, long nowNs) {
