@@ -285,7 +285,9 @@ class ReplicaFilesTest {
         Path list = directory.resolve("kept-vms");
         Path aside = Files.move(list, directory.resolve("aside"));
         forgotten = loaded(directory).call(core -> core.catalog().entries().forgotten(H2));
-        assertThat(forgotten).as("without the list, no lost file would be noticed").isZero();
+        assertThat(forgotten)
+                .as("without the list, no lost file would be noticed")
+                .isZero();
         Files.move(aside, list, StandardCopyOption.REPLACE_EXISTING);
 
         Files.delete(directory.resolve("vm-" + new UUID(9, count) + ".json"));
