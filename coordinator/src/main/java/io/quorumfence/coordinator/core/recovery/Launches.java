@@ -46,15 +46,16 @@ final class Launches {
     void step(Pass pass, List<PermitView> permits, Consumer<PermitView> dropped) {
         Set<Long> granted = new HashSet<>();
         for (PermitView permit : permits) {
-            Optional<VmEntry> down = pass.toStart(permit.vm())
-                    .filter(pass.facts::isDown)
-                    .filter(entry -> pass.exclusion(entry).isEmpty());
+            Optional<VmEntry> expected = pass.toStart(permit.vm()).filter(pass.facts::isDown);
+            Optional<VmEntry> down =
+                    expected.filter(entry -> pass.exclusion(entry).isEmpty());
             if (awaitsOrder(permit, down)) {
                 granted.add(permit.id());
                 launch(pass, permit, down, dropped);
             }
+            // A VM looks held while only its new host's heartbeat shows the start. It has taken its memory by then.
+            expected.ifPresent(entry -> pass.placer.cell.reserve(entry, VmFailure.Kind.START, permit.destination()));
             down.ifPresent(entry -> {
-                pass.placer.cell.reserve(entry, VmFailure.Kind.START, permit.destination());
                 pass.show(Restarts.outlook(
                                 entry,
                                 VmOutlook.Phase.STARTING,

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.core.recovery.CellFacts.Health;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
@@ -42,6 +43,16 @@ class WaitingVmRoomTest {
     void takesNoSecondHostWhileItsPermitIsUsable() {
         rig.grantDirect(important, H2);
         assertThat(askedFor(1)).containsExactly(other.vm());
+    }
+
+    @Test
+    void keepsItsRoomWhileOnlyAHeartbeatShowsItsStart() {
+        rig.set(H3, Health.UNFIT);
+        rig.grantDirect(important, H2);
+        rig.catalog.merge(new Catalog.Sync(
+                List.of(new Catalog.Change(important.vm(), important.run() + 1, 0, H2)), List.of(), List.of()));
+        assertThat(askedFor(1)).isEmpty();
+        assertThat(rig.outlook(other).code()).isEqualTo("no-host");
     }
 
     @Test
