@@ -13,7 +13,7 @@ final class MigrationMutants {
         return List.of(
                 planner("aborted-vm-tries-next-host", "Drains", "return Aborts.latest(entry).isEmpty()", "return true")
                         .shownBy("migration-aborted-by-hand"),
-                planner("aborted-evacuation-goes-on", "Drains", "&& !Aborts.barEvacuation(pass, entry)", "")
+                planner("aborted-evacuation-goes-on", "Evacuations", "&& !Aborts.barEvacuation(pass, entry)", "")
                         .shownBy("busy-guest-on-degraded-host"),
                 planner("silent-destination-bars-all", "Aborts", " && !failure.blamesDestination()", "")
                         .shownBy("migration-loses-its-link"),
@@ -23,23 +23,22 @@ final class MigrationMutants {
                                 "failure.abort().equals(Optional.of(Abort.OPERATOR))",
                                 "true")
                         .shownBy("busy-return-then-degraded"),
-                planner("return-tries-as-long-as-drain", "Drains", "RETURN(20_000)", "RETURN(60_000)")
+                planner("return-tries-as-long-as-drain", "Migrations", "RETURN(20_000)", "RETURN(60_000)")
                         .shownBy("busy-guest-returns"),
                 planner(
-                                "pause-setting-is-not-sent",
-                                "Drains",
+                                "pause-setting-is-not-sent", "Migrations",
                                 "pass.supports(source, Capability.SUPERVISED_MIGRATION)",
                                 "false")
                         .shownBy("busy-guests-in-a-drain"),
                 planner("long-migrations-share-link", "LinkSharing", "!mayJoin(pass.times, entry, other)", "false")
                         .shownBy("busy-guest-gets-the-link"),
-                planner("shutdown-begins-huge-vm", "ShutdownQueue", "leastMs > wait.atMostMs()", "false")
+                planner("shutdown-begins-huge-vm", "ShutdownQueue", "leastMs > WAIT_MAX_MS - waitedMs", "false")
                         .shownBy("shutdown-skips-huge-vm"),
                 planner("shutdown-ignores-sizes", "ShutdownQueue", ".sorted(pass.smallestFirst())", "")
                         .shownBy("shutdown-skips-huge-vm"),
                 planner("small-vms-go-last", "Drains", ".sorted(pass.smallestFirst())", "")
                         .shownBy("drain-90-vms-25-gbit"),
-                planner("shutdown-ignores-its-end", "ShutdownQueue", "endMs <= wait.expectedMs()", "true")
+                planner("shutdown-ignores-its-end", "ShutdownQueue", "endMs <= WAIT_MS - waitedMs", "true")
                         .shownBy("shutdown-skips-huge-vm"),
                 planner("throttled-guest-is-healthy", "VmReasons", "THROTTLE_PERCENT = 50", "THROTTLE_PERCENT = 100")
                         .shownBy("busy-guest-agent-restarts"),

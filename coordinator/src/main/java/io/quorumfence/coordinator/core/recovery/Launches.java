@@ -11,6 +11,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,33 +43,35 @@ final class Launches {
      * Older permits go first, so two coordinators agree on which of two conflicting placements stands.
      *
      * @param dropped told of each permit that is ended unused
+     * @return the outlooks of the VMs that are to start and have a permit
      */
-    void step(Pass pass, List<PermitView> permits, Consumer<PermitView> dropped) {
+    Map<VmId, VmOutlook> step(Pass pass, List<PermitView> permits, Consumer<PermitView> dropped) {
+        Map<VmId, VmOutlook> starting = new LinkedHashMap<>();
         Set<Long> granted = new HashSet<>();
         for (PermitView permit : permits) {
             Optional<VmEntry> expected = pass.toStart(permit.vm()).filter(pass.facts::isDown);
-            Optional<VmEntry> down =
-                    expected.filter(entry -> pass.exclusion(entry).isEmpty());
+            Optional<VmEntry> down = expected.filter(entry -> pass.decision(entry.vm()) instanceof Decision.Start);
             if (awaitsOrder(permit, down)) {
                 granted.add(permit.id());
                 launch(pass, permit, down, dropped);
             }
             // A VM looks held while only its new host's heartbeat shows the start. It has taken its memory by then.
             expected.ifPresent(entry -> pass.placer.cell.reserve(entry, VmFailure.Kind.START, permit.destination()));
-            down.ifPresent(entry -> {
-                pass.show(Restarts.outlook(
-                                entry,
-                                VmOutlook.Phase.STARTING,
-                                RecoveryRefusal.PERMIT_OPEN.code(),
-                                "permit " + permit.id() + " is " + permit.stage())
-                        .to(permit.destination()));
-            });
+            down.ifPresent(entry -> starting.putIfAbsent(
+                    entry.vm(),
+                    Outlooks.ofStart(
+                                    entry,
+                                    VmOutlook.Phase.STARTING,
+                                    RecoveryRefusal.PERMIT_OPEN.code(),
+                                    "permit " + permit.id() + " is " + permit.stage())
+                            .to(permit.destination())));
         }
         passedOver
                 .keySet()
                 .removeIf(vm -> pass.toStart(vm).filter(pass.facts::isDown).isEmpty());
         usedNs.keySet().retainAll(granted);
         repeatNs.keySet().retainAll(granted);
+        return starting;
     }
 
     /** A direct permit is redeemed from the beginning. Its destination knows whether it has been used. */
@@ -103,7 +106,7 @@ final class Launches {
         } else if (down.isPresent() && mayStart(pass, down.get(), permit)) {
             Long edit = pass.isOlder(destination) ? null : neededEdit(pass, down.get());
             InventoryCalls.Source source = Optional.ofNullable(pass.requested.get(permit.vm()))
-                    .flatMap(start -> start.order(permit.id(), pass.nowNs))
+                    .flatMap(Decision.Start::source)
                     .orElse(null);
             pass.commands.add(new RecoveryCommand.StartVm(
                     destination, new RecoveryCalls.Start(permit.vm(), down.get().run(), permit.id(), edit, source)));

@@ -22,11 +22,11 @@ final class LinkSharing {
     /** Why the VM waits. An agent that does not supervise its migrations reports too little for this rule. */
     static Optional<String> objection(Pass pass, VmEntry entry, HostId destination) {
         HostId source = entry.at().host();
-        return pass.outlooks.values().stream()
-                .filter(vm -> vm.phase() == VmOutlook.Phase.MIGRATING)
-                .filter(vm -> vm.host().equals(source) || destination.equals(vm.destination()))
-                .filter(vm -> pass.times.report(vm.host()).isPresent())
-                .flatMap(vm -> pass.catalog.vm(vm.vm()).stream())
+        return pass.migrations.keySet().stream()
+                .flatMap(vm -> pass.catalog.vm(vm).stream())
+                .filter(other ->
+                        other.at().host().equals(source) || destination.equals(pass.migrations.get(other.vm())))
+                .filter(other -> pass.times.report(other.at().host()).isPresent())
                 .filter(other -> !mayJoin(pass.times, entry, other))
                 .findFirst()
                 .map(other -> "VM " + other.profile().name() + " is migrating, and needs the whole link");

@@ -74,9 +74,7 @@ final class LossPlans {
                     .orElseGet(() -> pass.unplaced(entry)));
         }
         pass.showUnknown(lost);
-        return pass.outlooks.values().stream()
-                .filter(vm -> vm.host().equals(lost))
-                .toList();
+        return pass.outlooks().stream().filter(vm -> vm.host().equals(lost)).toList();
     }
 
     void step(Pass now, Function<CellFacts, Pass> passes) {
@@ -199,8 +197,9 @@ final class LossPlans {
                                 || !set.policy().restartOrDefault())
                         .isPresent();
                 hasUnpublished |= !isAccepted;
-                pass.show(pass.unknown(
-                        vm, host, Phase.RUNNING, isAccepted ? VmOutlook.RISK_ACCEPTED : VmOutlook.AT_RISK));
+                pass.show(pass.outlook(vm)
+                        .orElseGet(() -> pass.unknown(
+                                vm, host, Phase.RUNNING, isAccepted ? VmOutlook.RISK_ACCEPTED : VmOutlook.AT_RISK)));
             }
         });
     }

@@ -5,7 +5,6 @@ import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
-import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.PlannedStop;
@@ -26,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class MaintenanceStops {
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(3);
 
-    private final Map<VmId, Long> sentNs = new HashMap<>();
+    private final Map<VmId, Long> repeatNs = new HashMap<>();
     private final Map<VmId, HostId> reserved = new HashMap<>();
 
     static boolean applyTo(Catalog catalog, VmEntry entry) {
@@ -48,16 +47,18 @@ final class MaintenanceStops {
         return Demand.elsewhere(entry, VmFailure.Kind.START, entry.at().host());
     }
 
+    boolean isUnderWay(Pass pass, VmEntry entry) {
+        return pass.isBeingEmptied(entry.at().host())
+                && !pass.facts.isDown(entry)
+                && (PlannedStop.RESTART.marks(entry)
+                        || pass.nowNs <= repeatNs.getOrDefault(entry.vm(), Long.MIN_VALUE)
+                        || asked(pass, entry).filter(guest -> !guest.overdue()).isPresent());
+    }
+
     /** Keeps the room of each guest that has been asked, until it counts as down and its restart takes over. */
     void reserve(Pass pass) {
-        sentNs.values().removeIf(atNs -> pass.nowNs - atNs > REPEAT_NS);
-        List<VmEntry> stopping = pass.inOrder(entry -> pass.isBeingEmptied(
-                        entry.at().host())
-                && !pass.facts.isDown(entry)
-                && !pass.outlooks.containsKey(entry.vm())
-                && (PlannedStop.RESTART.marks(entry)
-                        || sentNs.containsKey(entry.vm())
-                        || asked(pass, entry).filter(guest -> !guest.overdue()).isPresent()));
+        repeatNs.values().removeIf(atNs -> pass.nowNs > atNs);
+        List<VmEntry> stopping = pass.inOrder(entry -> pass.stops(entry, Decision.Cause.MAINTENANCE));
         Map<VmId, HostId> destinations = pass.placer.place(stopping.stream()
                 .filter(entry -> restarts(pass, entry))
                 .map(entry -> elsewhere(entry).keeping(Optional.ofNullable(reserved.get(entry.vm()))))
@@ -67,15 +68,14 @@ final class MaintenanceStops {
         stopping.forEach(entry -> showStopping(pass, entry));
     }
 
-    /** @param leaving those that have no outlook yet, each after the VMs that it starts after */
+    /** @param leaving each after the VMs that it starts after */
     void step(Pass pass, List<VmEntry> leaving, Map<VmId, HostId> destinations) {
         for (int i = leaving.size() - 1; i >= 0; i--) {
             VmEntry entry = leaving.get(i);
             Optional<HostId> destination = Optional.ofNullable(destinations.get(entry.vm()));
             blocked(pass, entry, destination)
                     .or(() -> asked(pass, entry).map(guest -> ignored(entry, guest)))
-                    .or(() -> delay(pass, entry, destination)
-                            .map(why -> VmOutlook.of(entry, Phase.WAITING, StartRefusal.THROTTLED.code(), why)))
+                    .or(() -> delay(pass, entry, destination).map(why -> Outlooks.queued(entry, why)))
                     .ifPresentOrElse(pass::show, () -> order(pass, entry, destination));
         }
     }
@@ -97,7 +97,7 @@ final class MaintenanceStops {
     }
 
     private void order(Pass pass, VmEntry entry, Optional<HostId> destination) {
-        sentNs.put(entry.vm(), pass.nowNs);
+        repeatNs.put(entry.vm(), pass.nowNs + REPEAT_NS);
         destination.ifPresent(host -> reserved.put(entry.vm(), host));
         pass.commands.add(new RecoveryCommand.StopGuest(new StopCalls.Stop(
                 entry.vm(),
@@ -109,7 +109,7 @@ final class MaintenanceStops {
     }
 
     private void showStopping(Pass pass, VmEntry entry) {
-        VmOutlook outlook = Stops.stopping(
+        VmOutlook outlook = Outlooks.stopping(
                 entry,
                 Phase.WAITING,
                 asked(pass, entry).map(StopCalls.Asked::trouble).orElse(""));
@@ -143,7 +143,7 @@ final class MaintenanceStops {
         return destination
                 .filter(host -> !pass.knows(host, entry))
                 .map(host -> host + " has not checked the VM yet")
-                .or(() -> pass.outlooks.values().stream()
+                .or(() -> pass.outlooks().stream()
                         .filter(vm -> vm.phase() == Phase.WAITING
                                 && pass.catalog.dependencies().of(vm.vm()).contains(entry))
                         .flatMap(vm -> pass.catalog.vm(vm.vm()).stream())
@@ -157,10 +157,10 @@ final class MaintenanceStops {
                 entry,
                 Phase.BLOCKED,
                 RecoveryRefusal.SHUTDOWN_IGNORED.code(),
-                "its guest has not shut down within 5 minutes" + Stops.libvirtSays(guest.trouble()));
+                "its guest has not shut down within 5 minutes" + Outlooks.libvirtSays(guest.trouble()));
     }
 
     private static Optional<StopCalls.Asked> asked(Pass pass, VmEntry entry) {
-        return Stops.asked(pass, entry).filter(StopCalls.Asked::restarts);
+        return pass.asked(entry).filter(StopCalls.Asked::restarts);
     }
 }

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 
 /** Estimates how long migrations take, from the agents' reports. It assumes that the guests are idle. */
 final class MigrationTimes {
+    /** How many migrations leave or reach a host at a time. */
+    static final int AT_ONCE = 2;
+
     /** The time that each migration spends on its permit, on starting qemu and on cleaning up. */
     private static final long SETUP_MS = 2_000;
 
@@ -86,7 +89,7 @@ final class MigrationTimes {
     /** One migration is set up while another sends, so either the link or the number of VMs sets the pace. */
     long durationMs(HostId source, long bytes, int vms) {
         long sendingMs = bytes * 1_000 / rate(source);
-        return vms == 0 ? 0 : Math.max(sendingMs + SETUP_MS, (sendingMs + vms * SETUP_MS) / Drains.AT_ONCE);
+        return vms == 0 ? 0 : Math.max(sendingMs + SETUP_MS, (sendingMs + vms * SETUP_MS) / AT_ONCE);
     }
 
     private long rate(HostId source) {

@@ -11,11 +11,14 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.PlannedStop;
+import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +33,8 @@ import java.util.stream.Stream;
 
 /** One planning pass over the current state of a cell: its inputs, and the commands and outlooks so far. */
 final class Pass {
+    static final Decision KEEP = new Decision.Keep();
+
     private static final int HOSTS_TRIED = 3;
 
     final RecoverySettings settings;
@@ -40,19 +45,21 @@ final class Pass {
     final MigrationTimes times;
     final long nowNs;
     final List<RecoveryCommand> commands = new ArrayList<>();
-    final Map<VmId, VmOutlook> outlooks = new LinkedHashMap<>();
 
-    /** Hosts whose shutdown waits for their VMs to migrate away. */
-    final Map<HostId, ShutdownQueue.Wait> shuttingDown = new LinkedHashMap<>();
+    /** The destination of each migration that is under way, or that this pass has ordered. */
+    final Map<VmId, HostId> migrations = new LinkedHashMap<>();
+
+    /** Hosts whose shutdown waits for their VMs to migrate away, with the milliseconds that it has waited. */
+    final Map<HostId, Long> shuttingDown = new LinkedHashMap<>();
 
     /** Hosts that are off because the whole cell is being powered down. */
     final Set<HostId> poweredDown = new HashSet<>();
 
-    /** The VMs that stay down for now, as {@link PlannedWaits} has decided. */
-    final Map<VmId, VmOutlook> parked = new HashMap<>();
-
     /** The VMs that an operator wants started now. */
-    final Map<VmId, RequestedStart> requested = new LinkedHashMap<>();
+    final Map<VmId, Decision.Start> requested = new LinkedHashMap<>();
+
+    private final Map<VmId, Decision> decisions = new HashMap<>();
+    private final Map<VmId, VmOutlook> outlooks = new LinkedHashMap<>();
 
     private final Confirmations confirmations;
     final Holds holds;
@@ -116,9 +123,57 @@ final class Pass {
                 .thenComparingInt(entry -> -catalog.policy(entry).priorityOrDefault());
     }
 
-    /** The first outlook of a VM in a pass counts. */
+    /** The VMs that their owners have not stopped, and then the stopped ones that an operator wants started. */
+    List<VmEntry> vms() {
+        return requested.isEmpty()
+                ? catalog.wanted()
+                : Stream.concat(catalog.wanted().stream(), stoppedAndRequested())
+                        .toList();
+    }
+
+    Stream<VmEntry> stoppedAndRequested() {
+        return requested.values().stream()
+                .filter(start -> start.source().isPresent())
+                .map(start -> start.demand().entry());
+    }
+
+    void decided(VmEntry entry, Decision decision) {
+        decisions.put(entry.vm(), decision);
+    }
+
+    Decision decision(VmId vm) {
+        return decisions.getOrDefault(vm, KEEP);
+    }
+
+    /** Whether the VM is to leave its host for this cause, and no migration has been ordered yet. */
+    boolean leaves(VmEntry entry, Decision.Cause cause) {
+        return decision(entry.vm()) instanceof Decision.Leave leave && leave.cause() == cause && !isMigrating(entry);
+    }
+
+    boolean stops(VmEntry entry, Decision.Cause cause) {
+        return decision(entry.vm()) instanceof Decision.Stop stop && stop.cause() == cause;
+    }
+
+    /** Says how far the VM's decision has come. */
     void show(VmOutlook outlook) {
-        outlooks.putIfAbsent(outlook.vm(), outlook);
+        outlooks.put(outlook.vm(), outlook);
+    }
+
+    Optional<VmOutlook> outlook(VmId vm) {
+        return Optional.ofNullable(outlooks.get(vm));
+    }
+
+    Collection<VmOutlook> outlooks() {
+        return Collections.unmodifiableCollection(outlooks.values());
+    }
+
+    /** What the VM's agent reports of an order to stop it. */
+    Optional<StopCalls.Asked> asked(VmEntry entry) {
+        return Optional.ofNullable(reports.get(entry.at().host())).map(report -> report.stopping.get(entry.vm()));
+    }
+
+    boolean isStoppedByOperator(VmEntry entry) {
+        return asked(entry).filter(guest -> !guest.restarts()).isPresent() && runs(entry);
     }
 
     boolean isOlder(HostId host) {
@@ -160,15 +215,14 @@ final class Pass {
     }
 
     List<VmEntry> migratingFrom(HostId host) {
-        return outlooks.values().stream()
-                .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(host))
-                .flatMap(vm -> catalog.vm(vm.vm()).stream())
+        return migrations.keySet().stream()
+                .flatMap(vm -> catalog.vm(vm).stream())
+                .filter(entry -> entry.at().host().equals(host))
                 .toList();
     }
 
     boolean isMigrating(VmEntry entry) {
-        VmOutlook shown = outlooks.get(entry.vm());
-        return shown != null && shown.phase() == Phase.MIGRATING;
+        return migrations.containsKey(entry.vm());
     }
 
     boolean runs(VmEntry entry) {
@@ -185,15 +239,16 @@ final class Pass {
     /** The entry from which the VM starts if it is down. In mode manual, only an operator's request gives one. */
     Optional<VmEntry> toStart(VmId vm) {
         return Optional.ofNullable(requested.get(vm))
-                .map(RequestedStart::entry)
+                .map(start -> start.demand().entry())
                 .or(() -> catalog.vm(vm)
                         .filter(entry ->
                                 settings.mode() == RecoverySettings.Mode.RESTART || PlannedStop.owesStart(entry)));
     }
 
     /** Its request has judged its definition, which the catalog's entry does not describe. */
-    boolean isStoppedAndRequested(VmEntry entry) {
-        return requested.containsKey(entry.vm()) && requested.get(entry.vm()).isOfStoppedVm();
+    private boolean isStoppedAndRequested(VmEntry entry) {
+        return requested.containsKey(entry.vm())
+                && requested.get(entry.vm()).source().isPresent();
     }
 
     boolean isLeftAlone(VmEntry entry) {
@@ -210,9 +265,7 @@ final class Pass {
 
     /** Why the VM is not restarted, whatever room there is. */
     Optional<VmOutlook> exclusion(VmEntry entry) {
-        if (parked.containsKey(entry.vm())) {
-            return Optional.of(parked.get(entry.vm()));
-        }
+
         VmPolicy policy = catalog.policy(entry);
         if (facts.ignored().contains(entry.vm())) {
             return Optional.of(
@@ -229,11 +282,7 @@ final class Pass {
                 .filter(placer.recent.busy()::contains)
                 .filter(host -> facts.host(host).health() == CellFacts.Health.FIT);
         if (sender.isPresent()) {
-            return Optional.of(VmOutlook.of(
-                    entry,
-                    Phase.WAITING,
-                    StartRefusal.THROTTLED.code(),
-                    "it waits for " + sender.get() + " to answer"));
+            return Optional.of(Outlooks.awaiting(entry, sender.get()));
         }
         if (hold.isPresent()) {
             return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), holds.explained(hold.get(), entry)));
@@ -263,6 +312,7 @@ final class Pass {
     void showUnknown(HostId host) {
         facts.host(host).vms().stream()
                 .filter(vm -> !facts.ignored().contains(vm)
+                        && !outlooks.containsKey(vm)
                         && catalog.vm(vm)
                                 .filter(entry -> entry.state() != VmEntry.State.STOPPED
                                         || catalog.isBehind(vm).isEmpty())

@@ -8,6 +8,7 @@ import io.quorumfence.model.recovery.PlannedStop;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -19,50 +20,61 @@ final class PlannedWaits {
 
     private OptionalLong cellUpNs = OptionalLong.empty();
 
-    void step(Pass pass, boolean isCellStopping) {
+    private final Set<VmId> retried = new HashSet<>();
+    private boolean isCellStopping;
+
+    void observe(Pass pass, boolean isCellStopping) {
+        this.isCellStopping = isCellStopping;
         List<VmEntry> down = pass.catalog.wanted().stream()
-                .filter(entry -> entry.state() != VmEntry.State.RUNNING || pass.facts.mayBeDown(entry))
+                .filter(entry -> mayBeOff(pass, entry))
                 .toList();
         if (isCellStopping || down.stream().noneMatch(PlannedStop.CELL_SHUTDOWN::marks)) {
             cellUpNs = OptionalLong.empty();
         } else if (cellUpNs.isEmpty()) {
             cellUpNs = OptionalLong.of(pass.nowNs);
         }
-        Set<VmId> retried = new HashSet<>();
+        retried.clear();
         down.stream()
                 .filter(entry -> PlannedStop.RETRIED.marks(entry) || PlannedStop.RESTART.marks(entry))
                 .forEach(entry -> addWithItsOthers(pass, entry, retried));
-        for (VmEntry entry : down) {
-            HostId host = entry.at().host();
-            if (isCellStopping) {
-                park(pass, entry, RecoveryRefusal.CELL_SHUTDOWN, "it starts again when the cell is powered on");
-            } else if (PlannedStop.MAINTENANCE.marks(entry)) {
-                if (!pass.facts.removed().contains(host) && (pass.catalog.isDrained(host) || !isBack(pass, host))) {
-                    park(
-                            pass,
-                            entry,
-                            RecoveryRefusal.MAINTENANCE_STOP,
-                            "it starts again when " + host + " is back in service");
-                }
-            } else if (!retried.contains(entry.vm())) {
-                awaitHost(pass, entry);
-            }
-        }
     }
 
-    private void awaitHost(Pass pass, VmEntry entry) {
+    Optional<Decision.StayDown> decide(Pass pass, VmEntry entry) {
+        HostId host = entry.at().host();
+        if (!mayBeOff(pass, entry) || pass.catalog.isStopped(entry.vm())) {
+            return Optional.empty();
+        }
+        if (isCellStopping) {
+            return park(entry, RecoveryRefusal.CELL_SHUTDOWN, "it starts again when the cell is powered on");
+        }
+        if (PlannedStop.MAINTENANCE.marks(entry)) {
+            return !pass.facts.removed().contains(host) && (pass.catalog.isDrained(host) || !isBack(pass, host))
+                    ? park(
+                            entry,
+                            RecoveryRefusal.MAINTENANCE_STOP,
+                            "it starts again when " + host + " is back in service")
+                    : Optional.empty();
+        }
+        return retried.contains(entry.vm()) ? Optional.empty() : awaitHost(pass, entry);
+    }
+
+    private static boolean mayBeOff(Pass pass, VmEntry entry) {
+        return entry.state() != VmEntry.State.RUNNING || pass.facts.mayBeDown(entry);
+    }
+
+    private Optional<Decision.StayDown> awaitHost(Pass pass, VmEntry entry) {
         HostId host = entry.at().host();
         if (PlannedStop.CELL_SHUTDOWN.marks(entry)) {
-            if (!isBack(pass, host) && pass.nowNs - cellUpNs.orElseThrow() < BOOT_NS) {
-                park(pass, entry, RecoveryRefusal.CELL_STARTING, "it waits up to 2 minutes for " + host + " to boot");
-            }
-        } else if (pass.poweredDown.contains(host) && pass.exclusion(entry).isEmpty()) {
-            park(
-                    pass,
-                    entry,
-                    RecoveryRefusal.CELL_POWERING_DOWN,
-                    "most hosts have just been powered off; it restarts after 5 minutes, or when they boot");
+            return !isBack(pass, host) && pass.nowNs - cellUpNs.orElse(pass.nowNs) < BOOT_NS
+                    ? park(entry, RecoveryRefusal.CELL_STARTING, "it waits up to 2 minutes for " + host + " to boot")
+                    : Optional.empty();
         }
+        return pass.poweredDown.contains(host) && pass.exclusion(entry).isEmpty()
+                ? park(
+                        entry,
+                        RecoveryRefusal.CELL_POWERING_DOWN,
+                        "most hosts have just been powered off; it restarts after 5 minutes, or when they boot")
+                : Optional.empty();
     }
 
     /** A retry would do nothing for a VM that starts after another which keeps waiting. */
@@ -79,13 +91,12 @@ final class PlannedWaits {
                 && pass.facts.host(host).health() == CellFacts.Health.FIT;
     }
 
-    private static void park(Pass pass, VmEntry entry, RecoveryRefusal code, String detail) {
+    private static Optional<Decision.StayDown> park(VmEntry entry, RecoveryRefusal code, String detail) {
         VmOutlook outlook = VmOutlook.of(
                 entry,
                 code == RecoveryRefusal.MAINTENANCE_STOP ? Phase.LEFT_ALONE : Phase.WAITING,
                 code.code(),
                 detail);
-        pass.parked.put(entry.vm(), outlook);
-        pass.show(outlook);
+        return Optional.of(new Decision.StayDown(outlook));
     }
 }

@@ -39,17 +39,20 @@ public final class Planner {
     private final Catalog catalog = new Catalog();
     private final Restarts restarts;
     private final VmRequests requests;
-    private final Drains drains = new Drains();
-    private final Returns returns = new Returns(drains);
+    private final Migrations migrations = new Migrations();
+    private final MaintenanceStops maintenance = new MaintenanceStops();
+    private final Drains drains = new Drains(migrations, maintenance);
+    private final Returns returns = new Returns(migrations);
     private final Shutdowns shutdowns = new Shutdowns();
     private final Stops stops = new Stops();
+    private final Precedence precedence = new Precedence(stops, maintenance, returns);
     private final Resets resets = new Resets();
     private final Map<HostId, String> processes = new HashMap<>();
     private final LostRuns lostRuns = new LostRuns();
     private final Inputs inputs = new Inputs();
     private final LossPlans losses = new LossPlans(inputs);
     private final RuleBreaches breaches = new RuleBreaches();
-    private final RecentEvents.Log log = new RecentEvents.Log();
+    private final RecentEventLog log = new RecentEventLog();
     private final Confirmations confirmations = new Confirmations();
     private final RecoveryAlerts summary = new RecoveryAlerts();
     private final Map<HostId, HostFindings> reports = new TreeMap<>();
@@ -160,27 +163,42 @@ public final class Planner {
         }
         Pass pass = pass(facts, nowNs);
         shutdowns.observe(pass);
-        stops.step(pass);
-        drains.reserve(pass);
+        stops.observe(pass);
+        returns.observe(pass);
+        migrations.reserve(pass);
         requests.prepare(pass, stops.isCellShuttingDown());
-        restarts.step(pass, verdicts);
-        requests.conclude(pass);
-        if (settings.mode() == RecoverySettings.Mode.RESTART) {
-            facts.having(CellFacts.Health.GONE).forEach(pass::showUnknown);
-        }
-        returns.step(pass);
-        drains.step(pass);
-        shutdowns.step(pass);
-        resets.step(pass);
-        facts.hosts().keySet().stream().filter(catalog::isDrained).forEach(pass::showUnknown);
+        precedence.decideAll(pass);
+        carryOut(pass, verdicts);
         losses.step(pass, assumed -> pass(assumed, nowNs));
-        catalog.wanted().forEach(entry -> pass.show(atRest(pass, entry)));
+        catalog.wanted().stream()
+                .filter(entry -> pass.outlook(entry.vm()).isEmpty())
+                .forEach(entry -> pass.show(Resets.outlook(pass, entry).orElseGet(() -> atRest(pass, entry))));
         breaches.step(pass, returns.outlooks());
         recent = log.after(pass);
-        outlooks = List.copyOf(pass.outlooks.values());
+        outlooks = List.copyOf(pass.outlooks());
         alerts = summary.of(pass, restarts.outOfOrder());
         rested = isAtRest(pass) ? inputs.stamp() : Inputs.Stamp.NONE;
         return pass.commands;
+    }
+
+    /** Each decision has one taker, so this order only says who gets the free room first. */
+    private void carryOut(Pass pass, Function<String, Optional<Verdict>> verdicts) {
+        catalog.wanted().forEach(entry -> Outlooks.ofDecision(pass, entry).ifPresent(pass::show));
+        maintenance.reserve(pass);
+        Map<VmId, VmOutlook> starts = restarts.step(pass, verdicts);
+        // A stopped VM raises no alert, and shows in no list of recovery.
+        starts.values().stream().filter(vm -> !catalog.isStopped(vm.vm())).forEach(pass::show);
+        requests.conclude(pass, starts);
+        if (settings.mode() == RecoverySettings.Mode.RESTART) {
+            pass.facts.having(CellFacts.Health.GONE).forEach(pass::showUnknown);
+        }
+        returns.step(pass);
+        drains.step(pass);
+        Evacuations.step(pass, migrations);
+        migrations.endReservations(pass);
+        shutdowns.step(pass);
+        resets.step(pass);
+        pass.facts.hosts().keySet().stream().filter(catalog::isDrained).forEach(pass::showUnknown);
     }
 
     private void forgetDeleted(long nowNs) {
@@ -413,7 +431,11 @@ public final class Planner {
 
     private Pass passWithMigrations(CellFacts facts, long nowNs) {
         Pass pass = pass(facts, nowNs);
-        drains.reserve(pass);
+        migrations.reserve(pass);
+        precedence.decideAll(pass);
+        pass.migrations.forEach(
+                (vm, to) -> pass.show(Outlooks.migrating(catalog.vm(vm).orElseThrow(), to)));
+        maintenance.reserve(pass);
         return pass;
     }
 
@@ -435,12 +457,12 @@ public final class Planner {
         }
         if (entry.state() != VmEntry.State.RUNNING
                 || pass.facts.host(entry.at().host()).health() == CellFacts.Health.GONE) {
-            return Restarts.outlook(
+            return Outlooks.ofStart(
                     entry,
                     Phase.WAITING,
                     RecoveryRefusal.VM_LISTED.code(),
                     "a host lists it, and has not reported it running");
         }
-        return Drains.staying(pass, entry, losses.running(pass, entry));
+        return Evacuations.staying(pass, entry, losses.running(pass, entry));
     }
 }

@@ -33,7 +33,7 @@ final class RecoveryAlerts {
         Map<AlertCode, List<String>> names = new EnumMap<>(AlertCode.class);
         Set<VmId> waiting = new HashSet<>();
         Set<VmId> atRisk = new HashSet<>();
-        for (VmOutlook vm : pass.outlooks.values()) {
+        for (VmOutlook vm : pass.outlooks()) {
             if (RecoveryRefusal.CELL_SHUTDOWN.is(vm.code()) || RecoveryRefusal.CELL_STARTING.is(vm.code())) {
                 continue;
             }

@@ -21,8 +21,8 @@ final class RequestedMove {
         List<VmEntry> group =
                 pass.withPartners(vm).stream().map(VmEntry::cleared).toList();
         for (VmEntry entry : group) {
-            Optional<String> obstacle = Optional.ofNullable(pass.outlooks.get(entry.vm()))
-                    .map(moving -> "it is already migrating to " + moving.destination())
+            Optional<String> obstacle = Optional.ofNullable(pass.migrations.get(entry.vm()))
+                    .map(host -> "it is already migrating to " + host)
                     .or(() -> stays ? Optional.empty() : Returns.immobility(pass, entry))
                     .or(() -> Optional.of("its maintenance policy rules a migration out")
                             .filter(any -> !stays
@@ -39,7 +39,9 @@ final class RequestedMove {
             }
         }
         if (stays) {
-            return group.stream().map(entry -> moving(entry, entry.at().host())).toList();
+            return group.stream()
+                    .map(entry -> Outlooks.migrating(entry, entry.at().host()))
+                    .toList();
         }
         // A group that is split meets on a partner's host if it can.
         Optional<HostId> destination = wanted.isPresent()
@@ -52,12 +54,14 @@ final class RequestedMove {
                         .or(() -> choose(pass, group, wanted));
         VmEntry first = group.get(0);
         return destination
-                .map(host -> group.stream().map(entry -> moving(entry, host)).toList())
+                .map(host -> group.stream()
+                        .map(entry -> Outlooks.migrating(entry, host))
+                        .toList())
                 .or(() -> wanted.flatMap(host -> pass.placer
                         .objection(first, VmFailure.Kind.MIGRATION, host)
                         .or(() -> pass.placer.groupObjection(first, host))
                         .map(why -> refused(vm, host + " " + why))))
-                .orElseGet(() -> List.of(Drains.unmoved(pass, first)));
+                .orElseGet(() -> List.of(Migrations.unmoved(pass, first)));
     }
 
     static List<VmOutlook> refused(VmEntry vm, String why) {
@@ -71,9 +75,5 @@ final class RequestedMove {
                         .onlyTo(host -> wanted.orElse(host).equals(host)))
                 .toList();
         return pass.placer.choose(demands).values().stream().findFirst();
-    }
-
-    private static VmOutlook moving(VmEntry entry, HostId destination) {
-        return VmOutlook.of(entry, VmOutlook.Phase.MIGRATING, "", "").to(destination);
     }
 }

@@ -7,7 +7,6 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.DiskUsers;
-import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -57,13 +56,6 @@ final class RequestedStart {
 
     Demand demand() {
         return mayOvercommit ? Demand.start(entry()) : Demand.start(entry()).withinCommitLimit();
-    }
-
-    /** Notes an order, and returns the copy that it has to name. */
-    Optional<InventoryCalls.Source> order(long permit, long nowNs) {
-        orderedPermits.add(permit);
-        orderedNs = nowNs;
-        return copy.map(request::source);
     }
 
     /** Returns whether no host has had an order. */
@@ -143,14 +135,16 @@ final class RequestedStart {
                 .ifPresent(
                         why -> withdraw(why + ". A start would ruin that image. If you do not need it, add --force"));
         if (pass.requested.values().stream()
-                .anyMatch(other ->
-                        DiskUsers.clashesBetween(entry, other.entry()).findAny().isPresent())) {
+                .anyMatch(
+                        other -> DiskUsers.clashesBetween(entry, other.demand().entry())
+                                .findAny()
+                                .isPresent())) {
             request.advances("a VM with one of its disks starts first");
         } else if (failure.isEmpty()) {
             offered = Optional.of(entry);
             pass.placer.cell.include(entry);
             restrict(pass, entry);
-            pass.requested.put(vm, this);
+            pass.requested.put(vm, new Decision.Start(demand(), copy.map(request::source)));
         }
     }
 
@@ -204,11 +198,13 @@ final class RequestedStart {
         }
     }
 
-    /** Takes a stopped VM's outlook out of the pass, so that it raises no alert and shows in no list of recovery. */
-    void conclude(Pass pass) {
-        VmOutlook outlook = isOfStoppedVm() ? pass.outlooks.remove(vm) : pass.outlooks.get(vm);
-        if (outlook == null) {
-            return;
+    void conclude(Pass pass, VmOutlook outlook) {
+        for (RecoveryCommand command : pass.commands) {
+            if (command instanceof RecoveryCommand.StartVm start
+                    && start.order().vm().equals(vm)) {
+                orderedPermits.add(start.order().permit());
+                orderedNs = pass.nowNs;
+            }
         }
         int refusals = entry().failures().stream()
                 .filter(one -> one.kind() == Kind.REFUSED || (one.kind() == Kind.IMAGE_LOCK && isOfStoppedVm()))

@@ -11,6 +11,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -21,34 +22,60 @@ final class Resets {
 
     private final Map<VmId, Long> sentNs = new HashMap<>();
 
+    static boolean isDue(Pass pass, VmEntry entry) {
+        return ailing(pass, entry)
+                        .filter(guest -> objection(pass, entry, guest).isEmpty())
+                        .isPresent()
+                && !pass.facts.mayBeDown(entry);
+    }
+
+    /** Carries out each {@link Decision.Reset}. */
     void step(Pass pass) {
         sentNs.values().removeIf(atNs -> pass.nowNs - atNs > REPEAT_NS);
-        List<HostId> hosts = pass.facts.having(CellFacts.Health.FIT);
-        boolean isShared = hosts.size() > 1 && hosts.stream().allMatch(host -> isAllSilent(pass, host));
-        for (HostId host : pass.reports.keySet()) {
-            for (Vitals.Guest guest : pass.placer.vitals(host).ailing()) {
-                pass.catalog
-                        .vm(guest.vm())
-                        .filter(entry -> entry.run() == guest.run() && pass.runs(entry))
-                        .filter(entry -> guest.ailment() != Ailment.SILENT)
-                        .ifPresent(entry -> pass.show(treat(pass, entry, guest, isShared)));
+        for (VmEntry entry : pass.catalog.wanted()) {
+            if (pass.decision(entry.vm()) instanceof Decision.Reset
+                    && sentNs.putIfAbsent(entry.vm(), pass.nowNs) == null) {
+                pass.commands.add(new RecoveryCommand.ResetGuest(
+                        entry.at().host(), new RecoveryCalls.Run(entry.vm(), entry.run())));
             }
         }
     }
 
-    private VmOutlook treat(Pass pass, VmEntry entry, Vitals.Guest guest, boolean isShared) {
+    /** Empty unless its guest has panicked or hangs. */
+    static Optional<VmOutlook> outlook(Pass pass, VmEntry entry) {
+        return ailing(pass, entry)
+                .map(guest -> objection(pass, entry, guest)
+                        .orElseGet(() -> outlook(entry, guest, Phase.WAITING, "is being reset")));
+    }
+
+    private static VmOutlook outlook(VmEntry entry, Vitals.Guest guest, Phase phase, String consequence) {
+        RecoveryRefusal code =
+                guest.ailment() == Ailment.HUNG ? RecoveryRefusal.GUEST_HUNG : RecoveryRefusal.GUEST_PANICKED;
+        return VmOutlook.of(entry, phase, code.code(), worded(guest) + ", and " + consequence);
+    }
+
+    private static String worded(Vitals.Guest guest) {
+        return guest.ailment() == Ailment.HUNG ? "its guest hangs" : "its guest has panicked";
+    }
+
+    private static Optional<Vitals.Guest> ailing(Pass pass, VmEntry entry) {
+        return pass.ailing(entry).filter(guest -> guest.ailment() != Ailment.SILENT && pass.runs(entry));
+    }
+
+    private static Optional<VmOutlook> objection(Pass pass, VmEntry entry, Vitals.Guest guest) {
+        List<HostId> hosts = pass.facts.having(CellFacts.Health.FIT);
+        boolean isShared = hosts.size() > 1 && hosts.stream().allMatch(host -> isAllSilent(pass, host));
         boolean isHung = guest.ailment() == Ailment.HUNG;
-        String code = isHung ? RecoveryRefusal.GUEST_HUNG.code() : RecoveryRefusal.GUEST_PANICKED.code();
-        String what = isHung ? "its guest hangs" : "its guest has panicked";
+
         if (pass.isLeftAlone(entry) || pass.settings.mode() != RecoverySettings.Mode.RESTART) {
-            return VmOutlook.of(entry, Phase.LEFT_ALONE, code, what + ", and recovery does not restart this VM");
+            return Optional.of(outlook(entry, guest, Phase.LEFT_ALONE, "recovery does not restart this VM"));
         }
         if (isGivenUp(pass, entry)) {
-            return VmOutlook.of(
+            return Optional.of(VmOutlook.of(
                     entry,
                     Phase.HELD,
                     RecoveryRefusal.CRASH_LOOP.code(),
-                    what + "; crashes in a row: " + (entry.crashes() + 1));
+                    worded(guest) + "; crashes in a row: " + (entry.crashes() + 1)));
         }
         String hindrance = guest.hindrance();
         if (isHung && pass.facts.onHold()) {
@@ -59,14 +86,9 @@ final class Resets {
                 && pass.facts.storageLatencyMs() >= pass.settings.slowStorage().toMillis()) {
             hindrance = "a quorum storage is slow";
         }
-        if (!hindrance.isEmpty()) {
-            return VmOutlook.of(entry, Phase.WAITING, code, what + ", and is not reset because " + hindrance);
-        }
-        if (sentNs.putIfAbsent(entry.vm(), pass.nowNs) == null) {
-            pass.commands.add(
-                    new RecoveryCommand.ResetGuest(entry.at().host(), new RecoveryCalls.Run(entry.vm(), entry.run())));
-        }
-        return VmOutlook.of(entry, Phase.WAITING, code, what + ", and is being reset");
+        return hindrance.isEmpty()
+                ? Optional.empty()
+                : Optional.of(outlook(entry, guest, Phase.WAITING, "is not reset because " + hindrance));
     }
 
     /** Guests that fall silent everywhere at once have a common cause, which no reset removes. */

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -60,7 +61,20 @@ final class Restarts {
         launches.accepted(permit, nowNs);
     }
 
-    void step(Pass pass, Function<String, Optional<Verdict>> verdicts) {
+    /** Empty unless the VM is down or may be, and recovery or an operator wants it to run. */
+    static Optional<Decision> decide(Pass pass, VmEntry entry) {
+        if (!pass.facts.mayBeDown(entry) || pass.toStart(entry.vm()).isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(pass.exclusion(entry)
+                .<Decision>map(
+                        why -> new Decision.StayDown(justStarted(pass, entry).orElse(why)))
+                .orElseGet(() -> pass.requested.getOrDefault(
+                        entry.vm(), new Decision.Start(Demand.start(entry), Optional.empty()))));
+    }
+
+    /** Carries out each {@link Decision.Start}, and returns how far it has come. */
+    Map<VmId, VmOutlook> step(Pass pass, Function<String, Optional<Verdict>> verdicts) {
         attempts.values().forEach(attempt -> attempt.follow(verdicts, pass.nowNs));
         // The gate refuses every start while a host cannot list its VMs.
         List<?> health = pass.facts.hosts().values().stream()
@@ -74,7 +88,7 @@ final class Restarts {
             attempts.values().forEach(attempt -> attempt.cancel(pass));
         }
         followEarly(pass);
-        launches.step(
+        Map<VmId, VmOutlook> outlooks = launches.step(
                 pass,
                 openPermits(pass),
                 permit -> Optional.ofNullable(attempts.get(permit.vm()))
@@ -84,51 +98,42 @@ final class Restarts {
         due.removeIf(entry -> pass.toStart(entry.vm()).isEmpty());
         edits.observe(due, pass.nowNs);
         // A stopped VM takes no room from one that has failed.
-        pass.requested.values().stream()
-                .map(RequestedStart::entry)
-                .filter(pass::isStoppedAndRequested)
-                .forEach(due::add);
-        ports.observe(due.stream()
-                .filter(entry ->
-                        !Port.of(entry).isEmpty() && pass.exclusion(entry).isEmpty())
-                .toList());
+        pass.stoppedAndRequested().forEach(due::add);
+        due.removeIf(entry -> !(pass.decision(entry.vm()) instanceof Decision.Start));
+        ports.observe(due.stream().filter(entry -> !Port.of(entry).isEmpty()).toList());
         order.observe(
                 pass,
                 due.stream()
                         .filter(entry ->
-                                !pass.catalog.dependencies().of(entry.vm()).isEmpty()
-                                        && pass.exclusion(entry).isEmpty())
+                                !pass.catalog.dependencies().of(entry.vm()).isEmpty())
                         .toList());
         Map<VmId, Attempt> before = new TreeMap<>(attempts);
         attempts.clear();
         List<Demand> demands = new ArrayList<>();
         for (VmEntry entry : due) {
-            pass.exclusion(entry)
-                    .ifPresentOrElse(why -> pass.show(justStarted(pass, entry).orElse(why)), () -> {
-                        Attempt known = before.get(entry.vm());
-                        Attempt attempt = known != null && known.run == entry.run() ? known : new Attempt(entry.run());
-                        before.remove(entry.vm(), attempt);
-                        attempts.put(entry.vm(), attempt);
-                        attempt.noteFailures(entry, pass.nowNs);
-                        if (!pass.outlooks.containsKey(entry.vm())) {
-                            demand(pass, entry, attempt).ifPresent(demands::add);
-                        } else if (hasUnusablePermit(pass, entry)) {
-                            demands.add(wanted(pass, entry, attempt));
-                        }
-                    });
-        }
-        placeAndRequest(pass, demands);
-        before.values().forEach(attempt -> attempt.cancel(pass));
-    }
 
-    /** A VM that already has an outlook must wait. It is placed only so that no other VM takes its room. */
-    private void placeAndRequest(Pass pass, List<Demand> demands) {
-        Map<VmId, HostId> destinations = pass.placer.place(demands);
-        for (Demand demand : demands) {
-            if (!pass.outlooks.containsKey(demand.vm())) {
-                pass.show(request(pass, demand.entry(), Optional.ofNullable(destinations.get(demand.vm()))));
+            Attempt known = before.get(entry.vm());
+            Attempt attempt = known != null && known.run == entry.run() ? known : new Attempt(entry.run());
+            before.remove(entry.vm(), attempt);
+            attempts.put(entry.vm(), attempt);
+            attempt.noteFailures(entry, pass.nowNs);
+            Demand demand =
+                    ((Decision.Start) pass.decision(entry.vm())).demand().refusedBy(attempt.refusals);
+            VmOutlook permitted = outlooks.get(entry.vm());
+            if (permitted == null) {
+                demand(pass, demand, attempt, wait -> outlooks.put(wait.vm(), wait))
+                        .ifPresent(demands::add);
+            } else if (!pass.placer.available().contains(permitted.destination())) {
+                // Its permit names a host that takes no VMs, such as the drained host on which it has just ended.
+                demands.add(demand);
             }
         }
+        // A VM that must wait is placed only so that no other VM takes its room.
+        Map<VmId, HostId> destinations = pass.placer.place(demands);
+        demands.forEach(demand -> outlooks.computeIfAbsent(
+                demand.vm(), vm -> request(pass, demand.entry(), Optional.ofNullable(destinations.get(vm)))));
+        before.values().forEach(attempt -> attempt.cancel(pass));
+        return outlooks;
     }
 
     /** The destination's heartbeat can announce the new run just before its report does. That needs no operator. */
@@ -140,7 +145,7 @@ final class Restarts {
                         .anyMatch(permit -> permit.vm().equals(entry.vm())
                                 && permit.destination().equals(host)
                                 && permit.lastHost().equals(entry.at().host())))
-                .map(host -> outlook(
+                .map(host -> Outlooks.ofStart(
                                 entry, Phase.STARTING, RecoveryRefusal.PERMIT_OPEN.code(), host + " is starting it")
                         .to(host));
     }
@@ -158,37 +163,24 @@ final class Restarts {
         return permits;
     }
 
-    /** Whether its open permit names a host that takes no VMs, such as the drained host on which it has just ended. */
-    private static boolean hasUnusablePermit(Pass pass, VmEntry entry) {
-        return Optional.ofNullable(pass.outlooks.get(entry.vm()))
-                .filter(shown -> shown.phase() == Phase.STARTING)
-                .map(VmOutlook::destination)
-                .filter(host -> !pass.placer.available().contains(host))
-                .isPresent();
-    }
-
-    private static Demand wanted(Pass pass, VmEntry entry, Attempt attempt) {
-        return Optional.ofNullable(pass.requested.get(entry.vm()))
-                .map(RequestedStart::demand)
-                .orElseGet(() -> Demand.start(entry))
-                .refusedBy(attempt.refusals);
-    }
-
     /** Gives a VM that must wait its outlook. Empty if it waits for its own host, where its room is then reserved. */
-    private Optional<Demand> demand(Pass pass, VmEntry entry, Attempt attempt) {
-        Demand demand = wanted(pass, entry, attempt);
+    private Optional<Demand> demand(Pass pass, Demand demand, Attempt attempt, Consumer<VmOutlook> waits) {
+        VmEntry entry = demand.entry();
         Optional<HostId> pending = attempt.pendingDestination()
                 .filter(host ->
                         pass.placer.objection(entry, VmFailure.Kind.START, host).isEmpty())
                 .filter(host -> pass.facts.isDown(entry) || !hasBetter(pass, demand, host));
-        Optional<VmOutlook> paused = pause(pass, entry);
-        if (paused.isPresent()) {
+        if (edits.holds(entry.vm(), pass.nowNs)) {
             attempt.cancel(pass);
-            pass.show(paused.get());
+            waits.accept(Outlooks.ofStart(
+                    entry,
+                    Phase.WAITING,
+                    RecoveryRefusal.JUST_EDITED.code(),
+                    "its definition has just changed, and may change again"));
         } else if (pending.isEmpty() && isOwnHostBooting(pass, entry) && attempt.waitsForOwnHost(pass.nowNs)) {
             pass.placer.cell.reserve(entry, VmFailure.Kind.START, entry.at().host());
             attempt.cancel(pass);
-            pass.show(outlook(
+            waits.accept(Outlooks.ofStart(
                     entry,
                     Phase.WAITING,
                     RecoveryRefusal.HOST_BOOTING.code(),
@@ -207,29 +199,29 @@ final class Restarts {
         if (chosen.isEmpty()) {
             return pass.placer
                     .awaited(entry)
-                    .map(host -> outlook(
-                            entry, Phase.WAITING, StartRefusal.THROTTLED.code(), "it waits for " + host + " to answer"))
+                    .map(host -> Outlooks.awaiting(entry, host))
                     .orElseGet(() -> pass.unplaced(entry));
         }
         HostId destination = chosen.get();
         Optional<String> crashed = attempt.crashPause(entry, pass.nowNs);
         if (crashed.isPresent()) {
-            return outlook(entry, Phase.WAITING, RecoveryRefusal.CRASH_PAUSE.code(), crashed.get())
+            return Outlooks.ofStart(entry, Phase.WAITING, RecoveryRefusal.CRASH_PAUSE.code(), crashed.get())
                     .to(destination);
         }
         Optional<String> awaited = order.objection(pass, entry);
         if (awaited.isPresent()) {
             attempt.cancel(pass);
-            return outlook(entry, Phase.WAITING, StartOrder.CODE, awaited.get()).to(destination);
+            return Outlooks.ofStart(entry, Phase.WAITING, StartOrder.CODE, awaited.get())
+                    .to(destination);
         }
         if (!attempt.isPending && attempt.permit == null && attempt.isDue(pass.nowNs)) {
             Optional<String> rival = ports.objection(pass, entry, destination);
             if (rival.isPresent()) {
-                return outlook(entry, Phase.WAITING, StartRefusal.THROTTLED.code(), rival.get())
+                return Outlooks.ofStart(entry, Phase.WAITING, StartRefusal.THROTTLED.code(), rival.get())
                         .to(destination);
             }
             if (!hasTurn(pass, entry)) {
-                return outlook(
+                return Outlooks.ofStart(
                                 entry,
                                 Phase.WAITING,
                                 RecoveryRefusal.STORAGE_SLOW.code(),
@@ -238,18 +230,8 @@ final class Restarts {
             }
             ask(pass, entry, attempt, destination);
         }
-        return outlook(entry, Phase.WAITING, attempt.code, attempt.detail).to(destination);
-    }
-
-    private Optional<VmOutlook> pause(Pass pass, VmEntry entry) {
-        if (edits.holds(entry.vm(), pass.nowNs)) {
-            return Optional.of(outlook(
-                    entry,
-                    Phase.WAITING,
-                    RecoveryRefusal.JUST_EDITED.code(),
-                    "its definition has just changed, and may change again"));
-        }
-        return Optional.empty();
+        return Outlooks.ofStart(entry, Phase.WAITING, attempt.code, attempt.detail)
+                .to(destination);
     }
 
     /** Requests that wait for a proof would all be granted at once, so on slow storage only one does. */
@@ -307,33 +289,5 @@ final class Restarts {
         }
         attempt.isPending = true;
         pass.commands.add(attempt.request);
-    }
-
-    /** For a restart, about which a migration that failed earlier says nothing. */
-    static VmOutlook outlook(VmEntry entry, Phase phase, String code, String detail) {
-        return entry.lastFailure()
-                        .filter(failure -> failure.kind() == VmFailure.Kind.MIGRATION)
-                        .isPresent()
-                ? VmOutlook.of(entry, phase, code, detail)
-                : withLastFailure(entry, phase, code, detail);
-    }
-
-    /** Adds the latest failure to what the VM waits for. */
-    static VmOutlook withLastFailure(VmEntry entry, Phase phase, String code, String detail) {
-        return entry.lastFailure()
-                .map(failure -> failure.kind() == VmFailure.Kind.IMAGE_LOCK
-                        ? VmOutlook.of(
-                                entry,
-                                phase,
-                                RecoveryRefusal.IMAGE_LOCKED.code(),
-                                failure.reason() + " (failed on " + failure.host() + "). NFSv4 frees the lock of "
-                                        + entry.at().host() + " when its lease ends, NFSv3 only when it boots")
-                        : VmOutlook.of(
-                                entry,
-                                phase,
-                                code,
-                                failure.reason() + " (failed on " + failure.host() + ")"
-                                        + (detail.isEmpty() ? "" : "; " + detail)))
-                .orElseGet(() -> VmOutlook.of(entry, phase, code, detail));
     }
 }

@@ -27,15 +27,15 @@ final class Returns {
 
     private record Sound(@Nullable UUID bootId, long sinceNs) {}
 
-    private final Drains drains;
+    private final Migrations migrations;
     private final FixedPortsFirst ports = new FixedPortsFirst(VmFailure.Kind.MIGRATION);
     private final Map<HostId, Sound> sound = new HashMap<>();
     private final Map<HostId, Long> troubledNs = new HashMap<>();
     private final Map<HostId, Integer> arriving = new HashMap<>();
     private List<ReturnOutlook> outlooks = List.of();
 
-    Returns(Drains drains) {
-        this.drains = drains;
+    Returns(Migrations migrations) {
+        this.migrations = migrations;
     }
 
     List<ReturnOutlook> outlooks() {
@@ -48,16 +48,27 @@ final class Returns {
                 .allMatch(vm -> vm.state() == State.STAYS && settings.moves().returnVms() != ReturnVms.ALWAYS);
     }
 
+    boolean isRequested(Pass pass, VmEntry entry) {
+        return isDue(pass, entry) && isOwnersChoice(pass, entry);
+    }
+
+    boolean isDue(Pass pass, VmEntry entry) {
+        return !pass.catalog.origin(entry).homes().isEmpty()
+                && pass.runs(entry)
+                && homes(pass, entry).stream()
+                        .anyMatch(home -> whyNotDue(pass, entry, home).isEmpty());
+    }
+
+    /** Takes each VM of a {@link Decision.Leave} to the host to which it is due, if there is one. */
     void step(Pass pass) {
-        pass.facts.hosts().forEach((id, host) -> observe(pass, id, host));
         arriving.clear();
-        pass.outlooks.values().stream()
+        pass.outlooks().stream()
                 .flatMap(vm -> Stream.ofNullable(vm.destination()))
                 .forEach(host -> arriving.merge(host, 1, Integer::sum));
         List<VmEntry> away = pass.catalog.origins().stream()
                 .flatMap(origin -> pass.catalog.vm(origin.vm()).stream())
                 // An older source reports the end of a migration before the destination reports the VM.
-                .filter(entry -> entry.state() != VmEntry.State.STOPPED || drains.hasJustMoved(entry.vm()))
+                .filter(entry -> entry.state() != VmEntry.State.STOPPED || migrations.hasJustMoved(entry.vm()))
                 .filter(entry -> !homes(pass, entry).isEmpty())
                 .toList();
         Map<VmId, HostId> due = new HashMap<>();
@@ -69,7 +80,8 @@ final class Returns {
                 .ifPresent(home -> due.put(entry.vm(), home.host())));
         List<VmEntry> ready = due.isEmpty()
                 ? List.of()
-                : pass.inOrder(entry -> due.containsKey(entry.vm()) && !pass.isMigrating(entry));
+                : pass.inOrder(
+                        entry -> due.containsKey(entry.vm()) && pass.decision(entry.vm()) instanceof Decision.Leave);
         Map<VmId, HostId> placed = pass.placer.choose(ready.stream()
                 .filter(entry -> leftBehind(pass, entry, due).isEmpty())
                 .map(entry -> Demand.migration(entry).backTo(Objects.requireNonNull(due.get(entry.vm()))))
@@ -81,6 +93,10 @@ final class Returns {
         List<ReturnOutlook> next = new ArrayList<>();
         away.forEach(entry -> homes(pass, entry).forEach(home -> next.add(plan(pass, entry, home, due, placed))));
         outlooks = List.copyOf(next);
+    }
+
+    void observe(Pass pass) {
+        pass.facts.hosts().forEach((id, host) -> observe(pass, id, host));
     }
 
     private void observe(Pass pass, HostId id, CellFacts.Host host) {
@@ -189,6 +205,12 @@ final class Returns {
         if (!pass.runs(entry)) {
             return Optional.of("it does not run");
         }
+        if (pass.decision(entry.vm()) instanceof Decision.Stop) {
+            return Optional.of("its guest is being shut down");
+        }
+        if (pass.decision(entry.vm()) instanceof Decision.Reset) {
+            return Optional.of("its guest is being reset");
+        }
         if (pass.facts.onHold()) {
             return Optional.of("the cell is on hold");
         }
@@ -209,12 +231,12 @@ final class Returns {
         if (soundNs(pass, home) < SETTLE_NS) {
             return home + " has only just become ready";
         }
-        if (arriving.getOrDefault(home, 0) >= Drains.AT_ONCE) {
+        if (arriving.getOrDefault(home, 0) >= MigrationTimes.AT_ONCE) {
             return "other VMs are on their way to " + home;
         }
-        Drains.Need need = isOwnersChoice(pass, entry) ? Drains.Need.LEAVE : Drains.Need.RETURN;
+        Migrations.Need need = isOwnersChoice(pass, entry) ? Migrations.Need.LEAVE : Migrations.Need.RETURN;
         Optional<String> wait = ports.objection(pass, entry, home)
-                .or(() -> drains.move(pass, entry, Optional.of(home), need).map(VmOutlook::detail));
+                .or(() -> migrations.move(pass, entry, Optional.of(home), need).map(VmOutlook::detail));
         if (wait.isEmpty()) {
             arriving.merge(home, 1, Integer::sum);
         }

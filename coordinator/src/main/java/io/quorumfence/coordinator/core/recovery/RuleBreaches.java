@@ -33,7 +33,7 @@ final class RuleBreaches {
                 .filter(vm -> vm.state() == ReturnOutlook.State.RETURNING)
                 .map(vm -> vm.entry().vm())
                 .collect(Collectors.toCollection(HashSet::new));
-        pass.outlooks.values().stream()
+        pass.outlooks().stream()
                 .filter(vm -> vm.phase() == Phase.MIGRATING || vm.phase() == Phase.WAITING)
                 .forEach(vm -> moving.add(vm.vm()));
         Map<VmId, Long> sinceNs = new HashMap<>();
@@ -41,7 +41,9 @@ final class RuleBreaches {
         Occupancy cell = pass.placer.cell;
         for (VmEntry entry : pass.catalog.wanted()) {
             Subject vm = cell.subject(entry);
-            VmOutlook shown = PlacementRules.anyAppliesTo(vm.policy()) ? pass.outlooks.get(entry.vm()) : null;
+            VmOutlook shown = PlacementRules.anyAppliesTo(vm.policy())
+                    ? pass.outlook(entry.vm()).orElse(null)
+                    : null;
             if (shown == null
                     || shown.phase() != Phase.RUNNING
                     || cell.group(vm).stream().anyMatch(one -> moving.contains(one.vm()))) {
@@ -53,12 +55,10 @@ final class RuleBreaches {
                             >= ALERT_NS) {
                 names.add(vm.name());
             }
-            pass.outlooks.put(
-                    vm.vm(),
-                    with(
-                            with(shown, RecoveryRefusal.RULE_BROKEN, strict),
-                            RecoveryRefusal.RULE_YIELDED,
-                            of(vm, entry.at().host(), cell, false)));
+            pass.show(with(
+                    with(shown, RecoveryRefusal.RULE_BROKEN, strict),
+                    RecoveryRefusal.RULE_YIELDED,
+                    of(vm, entry.at().host(), cell, false)));
         }
         strictSinceNs = sinceNs;
         lasting = names.stream().sorted().toList();

@@ -19,25 +19,23 @@ import java.util.Optional;
  * latest possible end even at the link's full speed does not begin.
  */
 final class ShutdownQueue {
-    /**
-     * How much longer a shutdown waits for migrations.
-     *
-     * @param atMostMs at least {@code expectedMs}
-     */
-    record Wait(long expectedMs, long atMostMs) {}
+    /** The default of QF_DRAIN_WAIT in quorumfence-drain.service, and the most that the unit allows. */
+    private static final long WAIT_MS = 600_000;
+
+    private static final long WAIT_MAX_MS = 1_400_000;
 
     private final List<VmEntry> due = new ArrayList<>();
     private final Map<VmId, VmOutlook> deferred = new HashMap<>();
 
     /** @param movable the host's VMs that have a destination and are not under way */
-    ShutdownQueue(Pass pass, HostId host, Wait wait, List<VmEntry> movable) {
+    ShutdownQueue(Pass pass, HostId host, long waitedMs, List<VmEntry> movable) {
         List<VmEntry> underWay = pass.migratingFrom(host);
         long plannedBytes = pass.times.estimate(host, underWay).bytes();
         List<VmEntry> late = new ArrayList<>();
         for (VmEntry entry : movable.stream().sorted(pass.smallestFirst()).toList()) {
             long bytes = plannedBytes + pass.times.leftBytes(entry);
             long endMs = pass.times.durationMs(host, bytes, underWay.size() + due.size() + 1);
-            if (endMs <= wait.expectedMs()) {
+            if (endMs <= WAIT_MS - waitedMs) {
                 plannedBytes = bytes;
                 due.add(entry);
             } else {
@@ -46,7 +44,7 @@ final class ShutdownQueue {
         }
         for (VmEntry entry : late) {
             long leastMs = pass.times.leastMs(entry).orElse(0L);
-            if (leastMs > wait.atMostMs()) {
+            if (leastMs > WAIT_MAX_MS - waitedMs) {
                 deferred.put(entry.vm(), tooLong(entry, leastMs));
             } else if (underWay.isEmpty() && due.isEmpty()) {
                 due.add(entry);

@@ -23,11 +23,6 @@ final class Shutdowns {
     /** A destination may be unable to take a VM for a moment. */
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The default of QF_DRAIN_WAIT in quorumfence-drain.service, and the most that the unit allows. */
-    private static final long WAIT_MS = 600_000;
-
-    private static final long WAIT_MAX_MS = 1_400_000;
-
     private static final class Seen {
         final long firstNs;
         final boolean powersOff;
@@ -59,8 +54,7 @@ final class Shutdowns {
         migrates = isEnabled && !isPowerDown;
         seen.forEach((id, host) -> {
             if (migrates && waiting(pass, id).isPresent() && pass.nowNs - host.firstNs >= TOGETHER_NS) {
-                long waitedMs = TimeUnit.NANOSECONDS.toMillis(pass.nowNs - host.firstNs);
-                pass.shuttingDown.put(id, new ShutdownQueue.Wait(WAIT_MS - waitedMs, WAIT_MAX_MS - waitedMs));
+                pass.shuttingDown.put(id, TimeUnit.NANOSECONDS.toMillis(pass.nowNs - host.firstNs));
             }
             if (isEnabled && isPowerDown && host.powersOff && pass.nowNs - host.lastNs < POWER_DOWN_NS) {
                 pass.poweredDown.add(id);
@@ -77,9 +71,9 @@ final class Shutdowns {
 
     private static boolean isFinished(Pass pass, HostId id, Seen host) {
         List<VmEntry> left = pass.inOrder(entry -> entry.at().host().equals(id) && pass.runs(entry));
-        boolean isMoving = pass.outlooks.values().stream().anyMatch(vm -> id.equals(vm.destination()))
+        boolean isMoving = pass.outlooks().stream().anyMatch(vm -> id.equals(vm.destination()))
                 || left.stream()
-                        .map(entry -> pass.outlooks.get(entry.vm()))
+                        .map(entry -> pass.outlook(entry.vm()).orElse(null))
                         .anyMatch(vm -> vm == null || vm.phase() != VmOutlook.Phase.BLOCKED);
         if (isMoving) {
             host.progressNs = pass.nowNs;

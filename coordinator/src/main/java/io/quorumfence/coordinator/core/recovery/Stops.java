@@ -1,8 +1,6 @@
 package io.quorumfence.coordinator.core.recovery;
 
-import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.StopCalls.CellOrder;
 import io.quorumfence.model.recovery.VmEntry;
@@ -103,46 +101,13 @@ public final class Stops {
                 by);
     }
 
-    /** Comes before anything is placed, so that nothing moves a guest that is shutting down. */
-    void step(Pass pass) {
+    void observe(Pass pass) {
         cellOrder(pass.nowNs).ifPresent(order -> relay(pass, order));
-        boolean isCellStopping = isCellShuttingDown();
-        waits.step(pass, isCellStopping);
-        agents.values().stream()
-                .flatMap(heard -> heard.progress.guests().stream())
-                .filter(asked -> !isCellStopping && !asked.restarts())
-                .forEach(asked -> pass.catalog
-                        .vm(asked.vm())
-                        .filter(pass::runs)
-                        .ifPresent(entry -> pass.show(stopping(entry, Phase.RUNNING, asked.trouble()))));
-        if (isCellStopping) {
-            pass.catalog.wanted().stream()
-                    .filter(pass::runs)
-                    .forEach(entry -> pass.show(VmOutlook.of(
-                            entry,
-                            Phase.RUNNING,
-                            RecoveryRefusal.CELL_SHUTDOWN.code(),
-                            asked(pass, entry).isPresent()
-                                    ? "its guest is being shut down"
-                                    : "it shuts down after the VMs that start later")));
-        }
+        waits.observe(pass, isCellShuttingDown());
     }
 
-    /** What the VM's agent reports of an order to stop it. */
-    static Optional<StopCalls.Asked> asked(Pass pass, VmEntry entry) {
-        return Optional.ofNullable(pass.reports.get(entry.at().host())).map(report -> report.stopping.get(entry.vm()));
-    }
-
-    static String libvirtSays(String trouble) {
-        return trouble.isEmpty() ? "" : "; libvirt says: " + trouble;
-    }
-
-    static VmOutlook stopping(VmEntry entry, Phase phase, String trouble) {
-        return VmOutlook.of(
-                entry,
-                phase,
-                RecoveryRefusal.GUEST_STOPPING.code(),
-                "its guest is being shut down" + libvirtSays(trouble));
+    Optional<Decision.StayDown> plannedWait(Pass pass, VmEntry entry) {
+        return waits.decide(pass, entry);
     }
 
     private void relay(Pass pass, CellOrder order) {

@@ -88,8 +88,11 @@ public final class VmRequests {
     }
 
     /** Call it after {@link Restarts#step}. */
-    void conclude(Pass pass) {
-        pass.requested.values().forEach(start -> start.conclude(pass));
+    void conclude(Pass pass, Map<VmId, VmOutlook> started) {
+        starts.forEach((vm, start) -> Optional.ofNullable(
+                        pass.decision(vm) instanceof Decision.StayDown down ? down.why() : started.get(vm))
+                .filter(any -> pass.requested.containsKey(vm))
+                .ifPresent(outlook -> start.conclude(pass, outlook)));
         starts.values().removeIf(start -> start.request.outcome().isPresent());
         moves.values().removeIf(move -> move.request.outcome().isPresent());
         latest.values()

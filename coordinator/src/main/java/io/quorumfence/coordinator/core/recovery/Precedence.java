@@ -1,0 +1,51 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/** Makes the one {@link Decision} about each VM. It changes nothing but the pass, so a forecast may ask too. */
+final class Precedence {
+    private interface Rule {
+        Optional<? extends Decision> decide(Pass pass, VmEntry entry);
+    }
+
+    /** The first rule that applies decides. ARCHITECTURE.md has the same table. */
+    private final List<Rule> table;
+
+    Precedence(Stops stops, MaintenanceStops maintenance, Returns returns) {
+        table = List.of(
+                stops::plannedWait,
+                when(
+                        (pass, vm) -> pass.runs(vm) && stops.isCellShuttingDown(),
+                        new Decision.Stop(Decision.Cause.CELL_SHUTDOWN)),
+                when(Pass::isStoppedByOperator, new Decision.Stop(Decision.Cause.REQUEST)),
+                (pass, vm) -> Optional.ofNullable(pass.migrations.get(vm.vm())).map(Decision.Follow::new),
+                when(Resets::isDue, new Decision.Reset()),
+                when(maintenance::isUnderWay, new Decision.Stop(Decision.Cause.MAINTENANCE)),
+                Restarts::decide,
+                when(Drains::isDue, new Decision.Leave(Decision.Cause.MAINTENANCE)),
+                when(Evacuations::isDue, new Decision.Leave(Decision.Cause.DEGRADED_HOST)),
+                when(returns::isRequested, new Decision.Leave(Decision.Cause.REQUEST)),
+                when(returns::isDue, new Decision.Leave(Decision.Cause.RETURN)));
+    }
+
+    void decideAll(Pass pass) {
+        pass.vms().forEach(entry -> pass.decided(entry, decide(pass, entry)));
+    }
+
+    private Decision decide(Pass pass, VmEntry entry) {
+        for (Rule rule : table) {
+            Optional<? extends Decision> decision = rule.decide(pass, entry);
+            if (decision.isPresent()) {
+                return decision.get();
+            }
+        }
+        return Pass.KEEP;
+    }
+
+    private static Rule when(BiPredicate<Pass, VmEntry> applies, Decision decision) {
+        return (pass, entry) -> applies.test(pass, entry) ? Optional.of(decision) : Optional.empty();
+    }
+}
