@@ -5,6 +5,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
@@ -12,13 +13,16 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.quorumfence.agent.app.AgentMain;
 import io.vertx.core.shareddata.SharedData;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +36,28 @@ class LayersLawTest {
         "io.quorumfence.wire..",
         "io.quorumfence.config.."
     };
+
+    private static final String PLANNER = "io.quorumfence.coordinator.core.recovery";
+
+    /** The planner's top layer. Released names put it in one package with the values that all layers use. */
+    private static final DescribedPredicate<HasName> PLANNER_ENTRIES = nameMatching(
+            PLANNER + "\\.(Planner|Precedence|RecoveryAlerts|Stops|VmRequests?|RequestedStart|OfflineMove)(\\$.*)?");
+
+    @Test
+    void thePlannersPackagesImportOnlyEarlierOnes() {
+        List<String> layers = List.of("placement", "lifecycle", "maintenance", "forecast", "intent");
+        for (int i = 0; i < layers.size(); i++) {
+            String[] later = layers.stream()
+                    .skip(i + 1L)
+                    .map(name -> PLANNER + "." + name)
+                    .toArray(String[]::new);
+            check(noClasses()
+                    .that()
+                    .resideInAPackage(PLANNER + "." + layers.get(i))
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage(later).or(PLANNER_ENTRIES)));
+        }
+    }
 
     @Test
     void everyModuleIsScanned() {
@@ -124,7 +150,8 @@ class LayersLawTest {
         check(slices().matching("io.quorumfence.(**)")
                 .should()
                 .beFreeOfCycles()
-                .ignoreDependency(belongToAnyOf(AgentMain.class), alwaysTrue()));
+                .ignoreDependency(belongToAnyOf(AgentMain.class), alwaysTrue())
+                .ignoreDependency(PLANNER_ENTRIES, resideInAPackage(PLANNER + "..")));
         check(noClasses()
                 .that()
                 .doNotBelongToAnyOf(AgentMain.class)

@@ -36,7 +36,11 @@ final class HealthMutants {
                                 "badness(check.subject()) <= source.badness(check.subject())",
                                 "true")
                         .shownBy("uplink-no-better-host"),
-                planner("all-hosts-leave-at-once", "Evacuations", "leaving.isEmpty() || leaving.contains(source)", "true")
+                planner(
+                                "all-hosts-leave-at-once",
+                                "Evacuations",
+                                "leaving.isEmpty() || leaving.contains(source)",
+                                "true")
                         .shownBy("uplinks-down-on-two"),
                 planner("degraded-host-gets-vms", "HostOrder", "REFUSALS_PER_FAULT = 4", "REFUSALS_PER_FAULT = 0")
                         .shownBy("health-avoid"),

@@ -26,7 +26,8 @@ final class MigrationMutants {
                 planner("return-tries-as-long-as-drain", "Migrations", "RETURN(20_000)", "RETURN(60_000)")
                         .shownBy("busy-guest-returns"),
                 planner(
-                                "pause-setting-is-not-sent", "Migrations",
+                                "pause-setting-is-not-sent",
+                                "Migrations",
                                 "pass.supports(source, Capability.SUPERVISED_MIGRATION)",
                                 "false")
                         .shownBy("busy-guests-in-a-drain"),

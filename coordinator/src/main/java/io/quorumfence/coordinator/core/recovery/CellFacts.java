@@ -120,18 +120,18 @@ public record CellFacts(
         });
     }
 
-    Host host(HostId host) {
+    public Host host(HostId host) {
         return hosts.getOrDefault(host, new Host(Health.UNFIT, null, false, Set.of()));
     }
 
-    List<HostId> having(Health health) {
+    public List<HostId> having(Health health) {
         return hosts.keySet().stream()
                 .filter(host -> host(host).health() == health)
                 .toList();
     }
 
     /** The same cell after the loss of a host. */
-    CellFacts without(HostId lost) {
+    public CellFacts without(HostId lost) {
         Map<HostId, Host> left = new LinkedHashMap<>(hosts);
         left.put(
                 lost,

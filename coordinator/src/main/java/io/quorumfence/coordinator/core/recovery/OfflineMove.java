@@ -1,5 +1,9 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
+import io.quorumfence.coordinator.core.recovery.placement.AllowedHosts;
+import io.quorumfence.coordinator.core.recovery.placement.Demand;
+import io.quorumfence.coordinator.core.recovery.placement.Objections;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;

@@ -1,5 +1,13 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.coordinator.core.recovery.lifecycle.Decision;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Resets;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Restarts;
+import io.quorumfence.coordinator.core.recovery.maintenance.Drains;
+import io.quorumfence.coordinator.core.recovery.maintenance.Evacuations;
+import io.quorumfence.coordinator.core.recovery.maintenance.MaintenanceStops;
+import io.quorumfence.coordinator.core.recovery.maintenance.Returns;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Optional;

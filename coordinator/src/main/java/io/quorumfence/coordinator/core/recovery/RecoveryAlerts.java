@@ -1,6 +1,8 @@
 package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
+import io.quorumfence.coordinator.core.recovery.lifecycle.StartOrder;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.RecoveryRefusal;

@@ -1,6 +1,10 @@
 package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmRequest.Outcome;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Decision;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
+import io.quorumfence.coordinator.core.recovery.placement.Demand;
+import io.quorumfence.coordinator.core.recovery.placement.Placer;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;

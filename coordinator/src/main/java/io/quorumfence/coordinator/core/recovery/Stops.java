@@ -1,5 +1,8 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.coordinator.core.recovery.lifecycle.Decision;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
+import io.quorumfence.coordinator.core.recovery.lifecycle.PlannedWaits;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.StopCalls.CellOrder;

@@ -15,8 +15,9 @@ import java.util.Optional;
 /** Why an operator has to decide which definition of a stopped VM counts. Reason and next step are sentences. */
 public record StoredDoubt(String code, String reason, String nextStep) {
     /** For a host whose libvirt has another definition than the catalog. */
-    static final String CHOICE = "To choose the catalog's, run qf vm define VM --force on HOST. To choose the other,"
-            + " add its file in /etc/libvirt/qemu to that command.";
+    public static final String CHOICE =
+            "To choose the catalog's, run qf vm define VM --force on HOST. To choose the other,"
+                    + " add its file in /etc/libvirt/qemu to that command.";
 
     public static Optional<StoredDoubt> differing(VmId vm, List<StoredVm.Copy> latest) {
         if (latest.size() < 2 || !StoredVm.differ(latest)) {

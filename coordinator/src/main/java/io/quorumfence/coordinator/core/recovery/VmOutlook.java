@@ -49,7 +49,7 @@ public record VmOutlook(
         return code.equals(AT_RISK) || code.equals(RISK_ACCEPTED) || code.equals(OLDER_AGENT);
     }
 
-    static VmOutlook of(VmEntry entry, Phase phase, String code, String detail) {
+    public static VmOutlook of(VmEntry entry, Phase phase, String code, String detail) {
         return new VmOutlook(entry.vm(), entry.profile().name(), entry.at().host(), phase, null, code, detail);
     }
 
@@ -57,7 +57,7 @@ public record VmOutlook(
         return new VmOutlook(vm, known, host, phase, destination, code, detail);
     }
 
-    VmOutlook to(HostId target) {
+    public VmOutlook to(HostId target) {
         return new VmOutlook(vm, name, host, phase, target, code, detail);
     }
 }

@@ -1,5 +1,7 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.coordinator.core.recovery.lifecycle.Decision;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;

@@ -1,0 +1,64 @@
+package io.quorumfence.coordinator.core.recovery.lifecycle;
+
+import io.quorumfence.coordinator.core.Remedies;
+import io.quorumfence.coordinator.core.recovery.StoredDoubt;
+import io.quorumfence.coordinator.core.recovery.placement.HostFindings;
+import io.quorumfence.coordinator.view.VmRef;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Confirmations;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The one place that decides whether a VM's catalog entry may be too old to start it from. */
+public final class Holds {
+    private final Catalog catalog;
+    private final Map<HostId, HostFindings> reports;
+    private final Confirmations confirmations;
+
+    public Holds(Catalog catalog, Map<HostId, HostFindings> reports, Confirmations confirmations) {
+        this.catalog = catalog;
+        this.reports = reports;
+        this.confirmations = confirmations;
+    }
+
+    public Optional<Machine.Hold> of(VmEntry entry) {
+        return catalog.hold(entry).or(() -> unshared(entry));
+    }
+
+    /** A coordinator gets no definitions, so an entry that only it has heard of starts nowhere. */
+    public Optional<Machine.Hold> unshared(VmEntry entry) {
+        return catalog.latestChange(entry.vm())
+                .filter(change -> reports.containsKey(change.by())
+                        ? confirmations.isLost(change)
+                        : reports.entrySet().stream()
+                                .noneMatch(
+                                        host -> host.getValue().isOlder() || confirmations.has(host.getKey(), change)))
+                .map(change -> new Machine.Hold(
+                        Machine.Hold.BEHIND, change.by() + " made a change that has not reached the other hosts"));
+    }
+
+    /** The reason, and what an operator can do. */
+    String explained(Machine.Hold hold, VmEntry entry) {
+        return hold.why() + ". " + wayOut(hold, entry);
+    }
+
+    public String wayOut(Machine.Hold hold, VmEntry entry) {
+        String remedy = switch (hold.code()) {
+            case Machine.Hold.OVERLAY -> RecoveryRefusal.NEWER_OVERLAY.remedy();
+            case Machine.Hold.UNDEFINED ->
+                "If it was deleted, run qf vm forget VM. If not, run qf vm retry VM --force.";
+            default ->
+                "Boot HOST, or define the VM as it last was with qf vm edit VM --force. To start it from the last"
+                        + " known definition, which can lose data, run qf vm retry VM --force.";
+        };
+        return Remedies.filled(
+                RecoveryRefusal.DEFINITIONS_DIFFER.is(hold.code()) ? StoredDoubt.CHOICE : remedy,
+                catalog.isBehind(entry.vm()).orElse(entry.home()),
+                List.of(new VmRef(entry.vm().toString(), entry.profile().name())));
+    }
+}

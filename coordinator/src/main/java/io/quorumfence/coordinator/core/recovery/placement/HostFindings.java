@@ -1,0 +1,214 @@
+package io.quorumfence.coordinator.core.recovery.placement;
+
+import io.quorumfence.model.Capability;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.GuestCpu;
+import io.quorumfence.model.recovery.HostUsage;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.MigrationReport;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StopCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure.Kind;
+import io.quorumfence.model.recovery.VolumeFact;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** One host's report, ready to be compared with a VM's parts. Where either side is of an older release, names count. */
+public final class HostFindings {
+    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MEMORY_STEPS = 64;
+
+    public final RecoveryCalls.Capacity capacity;
+    final HostVitals vitals;
+    public final Map<VmId, StopCalls.Asked> stopping = new HashMap<>();
+    private final HostId host;
+    private final RecoveryCalls.Cursor cursor;
+    private final long heardNs;
+    private final Set<Capability> supported;
+    private final Set<String> missing;
+    private final Map<String, RecoveryCalls.Finding> flaws = new HashMap<>();
+    private final Map<VmId, String> obstacles = new HashMap<>();
+    /** Spares making the key of each sound part. */
+    private final Set<String> flawedNeeds = new HashSet<>();
+
+    public HostFindings(HostId host, RecoveryCalls.Report report, long heardNs) {
+        this.host = host;
+        this.heardNs = heardNs;
+        cursor = report.feed().next();
+        capacity = report.capacity();
+        supported = report.supported();
+        Optional.ofNullable(report.stops())
+                .ifPresent(stops -> stops.guests().forEach(guest -> stopping.put(guest.vm(), guest)));
+        vitals = new HostVitals(
+                capacity.survey() == null ? null : capacity.survey().vitals());
+        missing = Set.copyOf(capacity.missing());
+        Optional.ofNullable(capacity.survey())
+                .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found)));
+        Optional.ofNullable(capacity.survey())
+                .map(RecoveryCalls.Survey::obstacles)
+                .ifPresent(all -> all.forEach(found -> obstacles.put(found.vm(), found.why())));
+        flaws.keySet().forEach(key -> flawedNeeds.add(Part.needOf(key)));
+    }
+
+    public boolean isOld(long nowNs) {
+        return nowNs - heardNs > REPORT_NS;
+    }
+
+    /** The report without the measurements that differ in each one. Free memory counts in coarse steps. */
+    public List<?> essence() {
+        return List.of(
+                host,
+                cursor,
+                supported,
+                stopping,
+                capacity.trouble(),
+                capacity.totalMiB(),
+                capacity.availableMiB() * MEMORY_STEPS / Math.max(1, capacity.totalMiB()),
+                capacity.missing(),
+                capacity.migrations(),
+                Optional.ofNullable(capacity.survey())
+                        .map(survey -> survey.with(MigrationReport.EMPTY).with(new HostUsage(0, 0, List.of()))));
+    }
+
+    public boolean isCalm() {
+        return capacity.trouble().isEmpty()
+                && vitals.isUntroubled()
+                && shutdown().isEmpty();
+    }
+
+    public boolean takesDirect() {
+        return capacity.survey() != null
+                && Boolean.TRUE.equals(capacity.survey().direct());
+    }
+
+    public Optional<RecoveryCalls.Shutdown> shutdown() {
+        return Optional.ofNullable(capacity.survey()).map(RecoveryCalls.Survey::shutdown);
+    }
+
+    public boolean supports(Capability capability) {
+        return supported.contains(capability);
+    }
+
+    public boolean isOlder() {
+        return !supports(Capability.MACHINE_CHECKS);
+    }
+
+    /**
+     * Completes "the host ...".
+     *
+     * @param isNamed the VM's policy names this host
+     */
+    public Optional<String> objection(VmEntry entry, Kind move, boolean isNamed) {
+        return uncheckedReplica(entry)
+                .or(() -> unmetNeed(entry, move, isNamed))
+                .or(() -> cpuDoubt(entry, move).filter(why -> !why.isEmpty()));
+    }
+
+    /**
+     * Why the running guest may not work on this host's CPU. The text is empty from an older agent, which compares no
+     * features. Its host stays a destination, or no host could be drained during an upgrade.
+     */
+    private Optional<String> cpuDoubt(VmEntry entry, Kind move) {
+        Machine machine = entry.machine();
+        if (move != Kind.MIGRATION || machine == null) {
+            return Optional.empty();
+        }
+        return machine.parts().stream()
+                .filter(part -> GuestCpu.isFeatures(part) && flawedNeeds.contains(part.need()))
+                .flatMap(part -> Stream.ofNullable(flaws.get(part.key())))
+                .map(found -> Objects.requireNonNullElse(found.why(), ""))
+                .findFirst();
+    }
+
+    private Optional<String> uncheckedReplica(VmEntry entry) {
+        Machine machine = entry.machine();
+        if (machine == null || supports(Capability.REPLICA_CHECKS)) {
+            return Optional.empty();
+        }
+        return machine.parts().stream()
+                .flatMap(part -> VolumeFact.outdatedOn(host, part)
+                        .map(why -> "has an older agent, which cannot check " + part.need() + ": " + why)
+                        .stream())
+                .findFirst();
+    }
+
+    private Optional<String> unmetNeed(VmEntry entry, Kind move, boolean isNamed) {
+        Machine machine = entry.machine();
+        if (machine != null && !isOlder()) {
+            for (Part part : machine.partsOn(host)) {
+                Optional<String> objection = finding(part)
+                        .flatMap(found ->
+                                part.objection(found.exactFlaw(), isNamed, Objects.requireNonNullElse(found.why(), "")))
+                        .or(() -> move == Kind.MIGRATION
+                                ? VolumeFact.NO_MIGRATION
+                                        .of(part)
+                                        .map(why -> "cannot open " + part.need() + " while the VM runs: " + why)
+                                : Optional.empty());
+                if (objection.isPresent()) {
+                    return objection;
+                }
+            }
+            return Optional.empty();
+        }
+        if (machine != null && !host.equals(entry.at().host())) {
+            Optional<String> beyond = move == Kind.MIGRATION && machine.hasSnapshots()
+                    ? Optional.of("its snapshots")
+                    : machine.beyondOlderAgents();
+            if (beyond.isPresent()) {
+                return Optional.of("runs an older agent, which cannot handle " + beyond.get());
+            }
+        }
+        return entry.profile().needs().stream()
+                .filter(missing::contains)
+                .map(need -> "does not see " + need)
+                .findFirst();
+    }
+
+    public Optional<String> obstacle(VmEntry entry) {
+        return Optional.ofNullable(obstacles.get(entry.vm()));
+    }
+
+    public boolean isChecking(VmEntry entry) {
+        return has(entry, flaw -> flaw == Part.Flaw.UNCHECKED);
+    }
+
+    boolean isSlowFor(VmEntry entry) {
+        return has(entry, flaw -> flaw == Part.Flaw.SLOW);
+    }
+
+    /** Whether the VM would start here without something, such as a removable medium or its autostart. */
+    public boolean isSecondBest(VmEntry entry, Kind move) {
+        return vitals.isRecovering(entry)
+                || cpuDoubt(entry, move).isPresent()
+                || (entry.machine() != null && isOlder())
+                || has(entry, flaw -> flaw != Part.Flaw.SLOW);
+    }
+
+    private boolean has(VmEntry entry, Predicate<Part.Flaw> kind) {
+        Machine machine = entry.machine();
+        return machine != null
+                && !flaws.isEmpty()
+                && machine.parts().stream()
+                        .anyMatch(part -> finding(part)
+                                .map(RecoveryCalls.Finding::exactFlaw)
+                                .filter(kind)
+                                .isPresent());
+    }
+
+    private Optional<RecoveryCalls.Finding> finding(Part part) {
+        return flawedNeeds.contains(part.need()) && !part.isRequirement()
+                ? Optional.ofNullable(flaws.get(part.key()))
+                : Optional.empty();
+    }
+}
