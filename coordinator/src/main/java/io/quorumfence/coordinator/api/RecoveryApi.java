@@ -85,9 +85,10 @@ public final class RecoveryApi {
                 router,
                 "/v1/vms/:vm/stop",
                 endpoints.inCell((request, view, loop) -> stops.destroyVm(request, view, loop, vm(request, loop))));
-        router.get("/v1/shutdown").handler(Bodies.handler(endpoints.inAnyState(stops::showCell)));
-        Bodies.post(router, "/v1/shutdown", endpoints.inAnyState(stops::shutDownCell));
-        Bodies.post(router, "/v1/shutdown/cancel", endpoints.inAnyState(stops::cancel));
+        CellShutdownApi cell = new CellShutdownApi(gate);
+        router.get("/v1/shutdown").handler(Bodies.handler(endpoints.inAnyState(cell::showCell)));
+        Bodies.post(router, "/v1/shutdown", endpoints.inAnyState(cell::shutDownCell));
+        Bodies.post(router, "/v1/shutdown/cancel", endpoints.inAnyState(cell::cancel));
     }
 
     /** A script may name a VM a moment after {@code virsh define}, before the catalog has it. */

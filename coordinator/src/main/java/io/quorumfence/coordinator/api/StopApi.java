@@ -29,10 +29,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that stop a VM, or shut the cell down. Belongs to the gate's loop. */
+/** The routes that stop a VM. Belongs to the gate's loop. */
 final class StopApi {
     private static final long LOOK_MS = 100;
-    private static final int LOOKS = 30;
 
     /** The catalog lags behind virsh, so it may show a VM as stopped that has just started or arrived. */
     private static final int LOOKS_UNTIL_STOPPED = 20;
@@ -123,99 +122,7 @@ final class StopApi {
                 .filter(any -> !planner.stops().takesOrders(host));
     }
 
-    void showCell(RoutingContext request, CellView view, RecoveryLoop loop) {
-        Stops stops = loop.planner().stops();
-        Optional<CellOrder> order = stops.cellOrder(gate.nowNs());
-        Optional<CellFacts> facts = CellFacts.of(view);
-        String underWay = stops.isPoweringOff() ? "powering-off" : "stopping-guests";
-        List<HostId> having = order.map(stops::having).orElse(List.copyOf(view.hosts()));
-        Reply.json(
-                        200,
-                        new Stopping.CellStop(
-                                view.state().cell().value(),
-                                order.map(known -> known.cancelled() ? "cancelled" : underWay)
-                                        .orElse("none"),
-                                order.filter(known -> !known.cancelled())
-                                        .map(known -> Math.max(0, known.leftMs()))
-                                        .orElse(0L),
-                                loop.planner().catalog().wanted().stream()
-                                        .filter(entry -> entry.state() == VmEntry.State.RUNNING
-                                                && facts.filter(known -> known.isDown(entry))
-                                                        .isEmpty())
-                                        .map(entry -> entry.profile().name())
-                                        .sorted()
-                                        .toList(),
-                                view.assessments().stream()
-                                        .filter(host -> host.belongs()
-                                                && host.proof().isEmpty()
-                                                && !having.contains(host.host()))
-                                        .map(host -> host.host().value())
-                                        .toList()))
-                .send(request);
-    }
-
-    void shutDownCell(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
-        Stopping.TimedRequest body = Bodies.read(request, Stopping.TimedRequest.class);
-        Stops stops = loop.planner().stops();
-        CellOrder order = stops.nextOrder(
-                CellFacts.of(view),
-                deadlineMs(body),
-                Callers.by(request, Objects.requireNonNullElse(body.by(), "unknown")),
-                System.currentTimeMillis(),
-                gate.nowNs());
-        List<HostId> older = loop.planner().reporting().stream()
-                .filter(host -> !stops.takesOrders(host))
-                .toList();
-        if (older.isEmpty()) {
-            send(request, view, loop, order);
-        } else {
-            Reply.refusal(
-                            409,
-                            ApiRefusal.AGENT_TOO_OLD,
-                            "upgrade the agent on " + Phrases.some(older) + ", or power all hosts off together")
-                    .send(request);
-        }
-    }
-
-    void cancel(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
-        Bodies.read(request, Stopping.PlainRequest.class);
-        Stops stops = loop.planner().stops();
-        if (stops.isPoweringOff()) {
-            Reply.refusal(409, RecoveryRefusal.CELL_SHUTDOWN, "the hosts are already powering off")
-                    .send(request);
-        } else {
-            stops.cellOrder(gate.nowNs())
-                    .ifPresentOrElse(
-                            order -> send(request, view, loop, order.cancellation()),
-                            () -> showCell(request, view, loop));
-        }
-    }
-
-    /** One agent is enough, because every coordinator passes on what that one reports. */
-    private void send(RoutingContext request, CellView view, RecoveryLoop loop, CellOrder order) {
-        List<Future<Receipt>> receipts = loop.planner().reporting().stream()
-                .map(host -> loop.shutDownCell(host, order)
-                        .compose(receipt -> receipt.accepted()
-                                ? Future.succeededFuture(receipt)
-                                : Future.<Receipt>failedFuture(host + ": " + receipt.detail())))
-                .toList();
-        if (receipts.isEmpty()) {
-            unconfirmed("no agent answers").send(request);
-            return;
-        }
-        Future.any(receipts)
-                .compose(taken -> reported(request.vertx(), loop.planner(), order, LOOKS))
-                .onSuccess(shown -> showCell(request, view, loop))
-                .onFailure(cause -> unconfirmed(cause.getMessage()).send(request));
-    }
-
-    private static Future<?> reported(Vertx vertx, Planner planner, CellOrder order, int looks) {
-        return looks == 0 || planner.stops().having(order).containsAll(planner.reporting())
-                ? Future.succeededFuture()
-                : vertx.timer(LOOK_MS).compose(later -> reported(vertx, planner, order, looks - 1));
-    }
-
-    private static long deadlineMs(Stopping.TimedRequest body) throws BadBody {
+    static long deadlineMs(Stopping.TimedRequest body) throws BadBody {
         String text = body.deadline();
         return text == null
                 ? StopCalls.DEFAULT_DEADLINE_MS
@@ -229,7 +136,7 @@ final class StopApi {
         return Reply.refusal(409, RecoveryRefusal.NOT_STOPPED, why);
     }
 
-    private static Reply unconfirmed(@Nullable String why) {
+    static Reply unconfirmed(@Nullable String why) {
         return Reply.refusal(503, ApiRefusal.NO_AGENTS, "no agent confirmed the order: " + why);
     }
 }
