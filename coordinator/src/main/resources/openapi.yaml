@@ -359,6 +359,25 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/intents/{id}:
+    get:
+      operationId: getIntent
+      x-role: read
+      summary: What has come of a start, shutdown, stop, migration or balance move
+      description: |
+        The answer to each of those calls has the id in its header Quorumfence-Intent, unless the call has changed
+        nothing. Every coordinator of the cell shows an intent, for a day.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The intent
+          content: {application/json: {schema: {$ref: "#/components/schemas/IntentState"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
   /v1/vms/{vm}/start:
     post:
       operationId: startVm
@@ -366,7 +385,7 @@ paths:
       summary: Start a VM that is stopped or down
       description: |
         Waits for the result. Refused with not-started, definitions-differ, or the code of a hold. After a refusal, the
-        request starts nothing. The same call joins a request that is under way.
+        request starts nothing. The same call joins an intent that is open, and any other replaces it.
       parameters:
         - {name: vm, in: path, required: true, schema: {type: string}}
         - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
@@ -377,7 +396,7 @@ paths:
           description: The VM runs
           content: {application/json: {schema: {$ref: "#/components/schemas/VmOutlook"}}}
         "202":
-          description: The wait is over and the request goes on; /v1/vms/{vm} on this coordinator shows the result
+          description: The wait is over and the request goes on; /v1/intents/{id} shows the result
           content: {application/json: {schema: {$ref: "#/components/schemas/VmOutlook"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
@@ -388,7 +407,7 @@ paths:
       operationId: migrateVm
       x-role: operate
       summary: Live-migrate one VM, or move a stopped one
-      description: Refused with not-migrated if placement objects. The request stands until the VM has arrived.
+      description: Refused with not-migrated if placement objects. /v1/intents/{id} shows the outcome.
       parameters:
         - {name: vm, in: path, required: true, schema: {type: string}}
         - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
@@ -511,7 +530,10 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/TimedStop"}}}
       responses:
         "200":
-          description: The agent has the order, or the VM is stopped
+          description: The intent is accepted, or the VM is stopped
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
+        "202":
+          description: The VM does not run, and after 20 s a host may still start it; /v1/intents/{id} shows the outcome
           content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
@@ -531,7 +553,10 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/PlainStop"}}}
       responses:
         "200":
-          description: The agent has the order, or the VM is stopped
+          description: The intent is accepted, or the VM is stopped
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
+        "202":
+          description: The VM does not run, and after 20 s a host may still start it; /v1/intents/{id} shows the outcome
           content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
@@ -1334,6 +1359,21 @@ components:
       properties:
         by: {type: string}
         why: {type: string}
+    IntentState:
+      type: object
+      required: [id, vm, goal, by, why, remainingMs, state, code, detail, partners]
+      properties:
+        id: {type: string}
+        vm: {$ref: "#/components/schemas/VmId"}
+        goal: {type: string, enum: [start, shut-down, stop, migrate, balance, move]}
+        by: {type: string}
+        why: {type: string}
+        remainingMs: {type: integer, format: int64, description: Until its deadline}
+        state: {type: string, enum: [open, done, failed]}
+        host: {type: string, description: "Where the VM is to be, or is once the intent is done"}
+        code: {type: string, description: The reason code of a failure}
+        detail: {type: string, description: "What it waits for, or why it has failed"}
+        partners: {type: array, items: {type: string}, description: The names of the VMs that migrate with it}
     VmStop:
       type: object
       required: [vm, name, host, state]
@@ -1525,6 +1565,8 @@ components:
       properties:
         host: {type: string, description: "Default: the best other host. The VM's own host withdraws any request or return"}
         from: {type: string, description: The host whose definition of a stopped VM counts}
+        by: {type: string}
+        why: {type: string}
     VmStart:
       type: object
       additionalProperties: false

@@ -1,6 +1,6 @@
 ------------------------------- MODULE Intent -------------------------------
 (* A stopped VM, an operator's start and a later stop, and an owner who uses virsh. Every coordinator pursues the intents
-   that it knows, and may stall or die at any point. Orders arrive late and more than once. The permit is reduced to
+   that it knows, and may stall or die at any point. A start order may reach any host at any time. The permit is reduced to
    "one start at a time"; Permit.tla covers it. A host that never answers is outside this model. *)
 EXTENDS Naturals
 
@@ -12,12 +12,10 @@ VARIABLES
     quiet,      \* for each coordinator, the hosts that have reported the start as closed while they started nothing
     vm,         \* its latest run
     starting,   \* the hosts with a start under way
-    orders,     \* the hosts that have been sent a start order
-    stops,      \* the runs for which a stop order has been sent
     told,       \* an operator has heard that the start has failed, or that the VM is stopped
     wrong
 
-vars == <<book, quiet, vm, starting, orders, stops, told, wrong>>
+vars == <<book, quiet, vm, starting, told, wrong>>
 
 Has(rule) == rule \notin Removed
 Max(a, b) == IF a > b THEN a ELSE b
@@ -36,64 +34,59 @@ Init ==
            book = [p \in Hosts \cup Coordinators |-> [start |-> IF p = first THEN Open ELSE None, stop |-> None]]
     /\ quiet = [c \in Coordinators |-> {}]
     /\ vm = [run |-> 1, on |-> FALSE, by |-> "owner"]
-    /\ starting = {} /\ orders = {} /\ stops = {} /\ told = FALSE /\ wrong = {}
+    /\ starting = {} /\ told = FALSE /\ wrong = {}
 
 Share(c, h) ==
     /\ book' = [book EXCEPT ![h] = Merged(@, book[c])]
-    /\ UNCHANGED <<quiet, vm, starting, orders, stops, told, wrong>>
+    /\ UNCHANGED <<quiet, vm, starting, told, wrong>>
 
 Report(h, c) ==
     /\ book' = [book EXCEPT ![c] = Merged(@, book[h])]
     /\ quiet' = [quiet EXCEPT ![c] = IF IsClosed(h) /\ (Has("ReportsItsStarts") => h \notin starting) THEN @ \cup {h} ELSE @]
-    /\ UNCHANGED <<vm, starting, orders, stops, told, wrong>>
+    /\ UNCHANGED <<vm, starting, told, wrong>>
 
 \* A stop applies to the run at which it was accepted, and follows the VM only into a run that recovery has started.
 Bind(c) ==
     /\ ~StopAsked \/ (book[c].stop # None /\ (Has("StopNamesItsRun") => vm.by = "recovery"))
     /\ book' = [book EXCEPT ![c].stop = vm.run]
-    /\ UNCHANGED <<quiet, vm, starting, orders, stops, told, wrong>>
+    /\ UNCHANGED <<quiet, vm, starting, told, wrong>>
 
 Withdraw(c) ==
     /\ book[c].start = Open
     /\ book' = [book EXCEPT ![c].start = Withdrawn]
-    /\ UNCHANGED <<quiet, vm, starting, orders, stops, told, wrong>>
-
-Order(c) ==
-    /\ \/ MayStart(c) /\ (\E h \in Hosts : orders' = orders \cup {h}) /\ UNCHANGED stops
-       \/ book[c].stop # None /\ stops' = stops \cup {book[c].stop} /\ UNCHANGED orders
-    /\ UNCHANGED <<book, quiet, vm, starting, told, wrong>>
+    /\ UNCHANGED <<quiet, vm, starting, told, wrong>>
 
 Tell(c) ==
     /\ IsClosed(c) /\ ~vm.on /\ (Has("EveryHostConfirms") => quiet[c] = Hosts)
     /\ told' = TRUE
-    /\ UNCHANGED <<book, quiet, vm, starting, orders, stops, wrong>>
+    /\ UNCHANGED <<book, quiet, vm, starting, wrong>>
 
 Begin(h) ==
-    /\ h \in orders /\ starting = {} /\ ~vm.on /\ vm.run < MaxRun
+    /\ starting = {} /\ ~vm.on /\ vm.run < MaxRun
     /\ Has("AgentChecksIntent") => MayStart(h)
     /\ Has("StartNamesItsRun") => vm.run = 1
     /\ starting' = {h}
-    /\ UNCHANGED <<book, quiet, vm, orders, stops, told, wrong>>
+    /\ UNCHANGED <<book, quiet, vm, told, wrong>>
 
 Started ==
     /\ starting # {} /\ starting' = {}
     /\ vm' = [run |-> vm.run + 1, on |-> TRUE, by |-> "recovery"]
     /\ wrong' = wrong \cup (IF told THEN {"outcome"} ELSE {}) \cup (IF vm.run > 1 THEN {"owner"} ELSE {})
-    /\ UNCHANGED <<book, quiet, orders, stops, told>>
+    /\ UNCHANGED <<book, quiet, told>>
 
 Stopped ==
-    /\ vm.on /\ vm.run \in stops /\ vm' = [vm EXCEPT !.on = FALSE]
+    /\ vm.on /\ (\E c \in Coordinators : book[c].stop = vm.run) /\ vm' = [vm EXCEPT !.on = FALSE]
     /\ wrong' = wrong \cup (IF vm.by = "owner after the stop" THEN {"owner"} ELSE {})
-    /\ UNCHANGED <<book, quiet, starting, orders, stops, told>>
+    /\ UNCHANGED <<book, quiet, starting, told>>
 
 Virsh ==
     /\ \/ vm.on /\ vm' = [vm EXCEPT !.on = FALSE]
        \/ /\ ~vm.on /\ starting = {} /\ vm.run < MaxRun
           /\ vm' = [run |-> vm.run + 1, on |-> TRUE, by |-> IF StopAsked THEN "owner after the stop" ELSE "owner"]
-    /\ UNCHANGED <<book, quiet, starting, orders, stops, told, wrong>>
+    /\ UNCHANGED <<book, quiet, starting, told, wrong>>
 
 Next ==
-    \/ \E c \in Coordinators : Bind(c) \/ Withdraw(c) \/ Order(c) \/ Tell(c) \/ \E h \in Hosts : Share(c, h) \/ Report(h, c)
+    \/ \E c \in Coordinators : Bind(c) \/ Withdraw(c) \/ Tell(c) \/ \E h \in Hosts : Share(c, h) \/ Report(h, c)
     \/ \E h \in Hosts : Begin(h)
     \/ Started \/ Stopped \/ Virsh
 

@@ -40,8 +40,8 @@ class LayersLawTest {
     private static final String PLANNER = "io.quorumfence.coordinator.core.recovery";
 
     /** The planner's top layer. Released names put it in one package with the values that all layers use. */
-    private static final DescribedPredicate<HasName> PLANNER_ENTRIES = nameMatching(
-            PLANNER + "\\.(Planner|Precedence|RecoveryAlerts|Stops|VmRequests?|RequestedStart|OfflineMove)(\\$.*)?");
+    private static final DescribedPredicate<HasName> PLANNER_ENTRIES =
+            nameMatching(PLANNER + "\\.(Planner|Precedence|RecoveryAlerts|Stops|VmRequests?)(\\$.*)?");
 
     @Test
     void thePlannersPackagesImportOnlyEarlierOnes() {

@@ -31,7 +31,9 @@ public enum Capability {
     /** It stops guests, and takes part in a shutdown of the cell. */
     STOPS(Release.ANNOUNCED),
     /** It keeps the fields of a catalog's rows that it does not know, also in an edit. */
-    UNKNOWN_FIELDS(Release.V0_6);
+    UNKNOWN_FIELDS(Release.V0_6),
+    /** It keeps the operators' intents, and starts no VM against them. */
+    INTENTS(Release.V0_6);
 
     /** The releases in their order. */
     public enum Release {

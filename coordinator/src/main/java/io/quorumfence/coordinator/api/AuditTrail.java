@@ -60,7 +60,7 @@ final class AuditTrail {
         }
     }
 
-    private static String line(@Nullable Object value) {
+    static String line(@Nullable Object value) {
         String text = value instanceof String given ? given.replaceAll("\\p{Cc}", " ") : "";
         return text.substring(0, Math.min(text.length(), TEXT_MAX));
     }

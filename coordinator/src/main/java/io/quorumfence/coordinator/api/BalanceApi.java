@@ -4,19 +4,14 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.condition.PlannedVms;
 import io.quorumfence.coordinator.core.recovery.BalancePlan;
 import io.quorumfence.coordinator.core.recovery.CellFacts;
-import io.quorumfence.coordinator.core.recovery.MoveEdits;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.Balance;
 import io.quorumfence.model.CellId;
-import io.quorumfence.model.HostId;
-import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.vertx.core.Future;
 import io.vertx.ext.web.RoutingContext;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -48,29 +43,6 @@ final class BalanceApi {
                         plan -> Reply.json(200, view(cell, plan, loop.planner().catalog()))
                                 .send(request))
                 .onFailure(request::fail);
-    }
-
-    void move(RoutingContext request, CellView view, RecoveryLoop loop, VmId vm) throws BadBody {
-        Balance.Step step = Bodies.read(request, Balance.Step.class);
-        Names names = Names.of(request, gate);
-        HostId to = names.host("host", step.host());
-        List<HostId> inService = names.hosts("inService", step.inService());
-        Catalog catalog = loop.planner().catalog();
-        List<VmOutlook> plan = catalog.vm(vm)
-                .map(entry -> loop.planner()
-                        .planBalanceMove(
-                                entry, to, inService, CellFacts.of(view).orElseThrow(), gate.nowNs()))
-                .orElse(List.of());
-        if (plan.isEmpty() || plan.get(0).destination() == null) {
-            RecoveryApi.notMigrated(
-                            plan.isEmpty() ? "it does not run" : plan.get(0).detail())
-                    .send(request);
-        } else {
-            RecoveryApi.answer(
-                    request,
-                    loop.edit(MoveEdits.balance(catalog, plan)),
-                    () -> new Balance.Move(PlannedVms.of(plan, catalog)));
-        }
     }
 
     private static Balance view(CellId cell, BalancePlan plan, Catalog catalog) {

@@ -46,6 +46,10 @@ public final class RecoveryApi {
 
     record ReturnBody() {}
 
+    private interface IntentCall {
+        void serve(IntentApi api) throws BadBody;
+    }
+
     public RecoveryApi(GateLoop gate, Map<CellId, RecoveryLoop> loops) {
         this.gate = gate;
         this.loops = loops;
@@ -58,7 +62,7 @@ public final class RecoveryApi {
         Bodies.post(router, "/v1/hosts/:host/drain", OneHost.endpoint(gate, (call, one) -> drain(call, one, true)));
         Bodies.post(router, "/v1/hosts/:host/resume", OneHost.endpoint(gate, (call, one) -> drain(call, one, false)));
         Bodies.post(router, "/v1/hosts/:host/return", OneHost.endpoint(gate, this::returnVms));
-        Bodies.post(router, "/v1/vms/:vm/migrate", onceKnown(this::migrate, NEW_VM_LOOKS));
+        Bodies.post(router, "/v1/vms/:vm/migrate", onceKnown(intent(IntentApi::migrate), NEW_VM_LOOKS));
         router.get("/v1/vms/:vm/policy")
                 .handler(Bodies.handler(endpoints.inCell((request, view, loop) ->
                         Reply.json(200, policy(vm(request, loop), loop)).send(request))));
@@ -67,24 +71,11 @@ public final class RecoveryApi {
         Bodies.post(router, "/v1/vms/:vm/forget", endpoints.inCell(this::forget));
         BalanceApi balance = new BalanceApi(gate);
         router.get("/v1/balance").handler(Bodies.handler(endpoints.inCell(balance::plan)));
-        Bodies.post(
-                router,
-                "/v1/vms/:vm/balance",
-                endpoints.inCell((request, view, loop) -> balance.move(request, view, loop, vm(request, loop))));
-        Bodies.post(
-                router,
-                "/v1/vms/:vm/start",
-                onceKnown(
-                        (request, view, loop) -> inventory(request, view, loop).start(), NEW_VM_LOOKS));
-        StopApi stops = new StopApi(gate);
-        Bodies.post(
-                router,
-                "/v1/vms/:vm/shutdown",
-                endpoints.inCell((request, view, loop) -> stops.shutDownVm(request, view, loop, vm(request, loop))));
-        Bodies.post(
-                router,
-                "/v1/vms/:vm/stop",
-                endpoints.inCell((request, view, loop) -> stops.destroyVm(request, view, loop, vm(request, loop))));
+        Bodies.post(router, "/v1/vms/:vm/balance", endpoints.inCell(intent(IntentApi::balance)));
+        Bodies.post(router, "/v1/vms/:vm/start", onceKnown(intent(IntentApi::start), NEW_VM_LOOKS));
+        router.get("/v1/intents/:id").handler(Bodies.handler(endpoints.inAnyState(IntentApi::show)));
+        Bodies.post(router, "/v1/vms/:vm/shutdown", endpoints.inCell(intent(IntentApi::shutDown)));
+        Bodies.post(router, "/v1/vms/:vm/stop", endpoints.inCell(intent(IntentApi::stop)));
         CellShutdownApi cell = new CellShutdownApi(gate);
         router.get("/v1/shutdown").handler(Bodies.handler(endpoints.inAnyState(cell::showCell)));
         Bodies.post(router, "/v1/shutdown", endpoints.inAnyState(cell::shutDownCell));
@@ -112,8 +103,8 @@ public final class RecoveryApi {
         }
     }
 
-    private InventoryApi inventory(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
-        return new InventoryApi(gate, request, view, loop, vm(request, loop));
+    private RecoveryEndpoints.Action intent(IntentCall call) {
+        return (request, view, loop) -> call.serve(new IntentApi(gate, request, view, loop, vm(request, loop)));
     }
 
     private void status(RoutingContext request) {
@@ -193,43 +184,6 @@ public final class RecoveryApi {
         });
     }
 
-    private void migrate(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
-        Requests.Migration body = Bodies.read(request, Requests.Migration.class);
-        VmId vm = vm(request, loop);
-        Catalog catalog = loop.planner().catalog();
-        if (!catalog.latestCopies(vm).isEmpty()
-                || (body.from() != null && catalog.described(vm).isPresent())) {
-            inventory(request, view, loop).move(body);
-            return;
-        }
-        String named = body.host();
-        Optional<HostId> wanted = named == null
-                ? Optional.empty()
-                : Optional.of(Names.of(request, gate).host("host", named));
-        VmEntry entry = catalog.vm(vm).orElse(null);
-        if (wanted.isPresent() && !view.hosts().contains(wanted.get())) {
-            Reply.refusal(404, ApiRefusal.UNKNOWN_HOST, "the cell has no host " + wanted.get())
-                    .send(request);
-            return;
-        }
-        if (entry == null || entry.state() == VmEntry.State.STOPPED) {
-            notMigrated("it does not run, and no agent has published its definition")
-                    .send(request);
-            return;
-        }
-        List<VmOutlook> group = loop.planner()
-                .planGroupMigration(entry, wanted, CellFacts.of(view).orElseThrow(), gate.nowNs());
-        VmOutlook plan = group.get(0);
-        if (plan.destination() == null) {
-            notMigrated(plan.detail()).send(request);
-        } else {
-            answer(
-                    request,
-                    loop.edit(MoveEdits.assign(catalog, group)),
-                    () -> PlannedVms.of(List.of(plan), catalog).get(0));
-        }
-    }
-
     static Reply notMigrated(String why) {
         return Reply.refusal(409, RecoveryRefusal.NOT_MIGRATED, why);
     }
@@ -262,7 +216,7 @@ public final class RecoveryApi {
 
     private void forget(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
         if (Boolean.TRUE.equals(Bodies.read(request, ForgetBody.class).definition())) {
-            inventory(request, view, loop).discard();
+            InventoryApi.discard(request, loop, vm(request, loop));
             return;
         }
         VmId vm = vm(request, loop);
@@ -319,7 +273,7 @@ public final class RecoveryApi {
         return Math.max(revision.orElse(0L) + 1, System.currentTimeMillis());
     }
 
-    static void answer(RoutingContext request, Future<?> edit, Supplier<Record> answer) {
+    private static void answer(RoutingContext request, Future<?> edit, Supplier<Record> answer) {
         edit.onSuccess(done -> Reply.json(200, answer.get()).send(request))
                 .onFailure(cause -> unavailable("no agent confirmed the change: " + Causes.of(cause))
                         .send(request));

@@ -8,7 +8,7 @@ final class AuditOptions {
     @Option(names = "--by", paramLabel = "NAME", description = "who does it; default: the current user")
     String by = System.getProperty("user.name", "unknown");
 
-    @Option(names = "--why", paramLabel = "TEXT", description = "kept in the audit log")
+    @Option(names = "--why", paramLabel = "TEXT", description = "kept in the audit log and the history")
     @Nullable
     String why;
 }

@@ -2,16 +2,14 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.Balance;
+import io.quorumfence.coordinator.view.IntentState;
 import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.model.message.Phrases;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,8 +24,6 @@ import picocli.CommandLine.Spec;
                 + " the load. Then asks, and carries them out. Exit code 1 if a rule or a loss stays unresolved,"
                 + " 3 if the cell is busy or a VM cannot move, 4 if one is still moving.")
 final class BalanceCommand implements Callable<Integer> {
-    /** The hosts need some seconds to report the memory that the previous move has freed. */
-    private static final int REFUSED_LOOKS = 30;
 
     private static final Duration PLAN_LIMIT = Duration.ofMinutes(3);
 
@@ -52,7 +48,7 @@ final class BalanceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Qf qf = RecoveryScreens.root(spec);
-        long waitNs = wait.endNs() - System.nanoTime();
+        long waitNs = wait.limitNs();
         CoordinatorClient.Answer answer = qf.client().look("/v1/balance" + Text.inCell(cell), PLAN_LIMIT);
         if (answer.status() != 200) {
             throw Received.fault(answer, "NOT BALANCED: ");
@@ -68,9 +64,9 @@ final class BalanceCommand implements Callable<Integer> {
                             .matches("(?i)y|yes")) {
                 throw new CliFault(Exit.USAGE, "not confirmed, so nothing was moved; --yes skips the question");
             }
-            long endNs = System.nanoTime() + waitNs;
+            Wait waiting = new Wait(qf, waitNs);
             for (Balance.Move move : plan.moves()) {
-                carryOut(qf, plan, move, endNs);
+                carryOut(qf, plan, move, waiting);
             }
             say(qf, (plan.unresolved().isEmpty() ? "BALANCED" : "PARTLY BALANCED") + ": " + migrations + " done");
         }
@@ -108,54 +104,37 @@ final class BalanceCommand implements Callable<Integer> {
         return now + " %" + (now == after ? "" : " -> " + after + " %");
     }
 
-    private void carryOut(Qf qf, Balance plan, Balance.Move move, long endNs) throws InterruptedException {
+    private void carryOut(Qf qf, Balance plan, Balance.Move move, Wait waiting) throws InterruptedException {
         PlannedVm first = move.vms().get(0);
         String to = String.valueOf(first.destination());
-        Set<String> vms = move.vms().stream().map(PlannedVm::vm).collect(Collectors.toSet());
+
         String names = Phrases.some(move.vms().stream().map(PlannedVm::name).toList());
-        request(qf, plan, first.vm(), to, "BALANCE STOPPED before " + names + ": ");
-        MoveWait.Result result = MoveWait.await(qf, cell, away -> vms.contains(away.vm()), endNs);
+        JsonObject step = ApiJson.object(new Balance.Step(
+                to, plan.hosts().stream().map(Balance.Load::host).toList()));
+        // The hosts need some seconds to report the memory that the previous move has freed.
+        CoordinatorClient.Answer answer = new Wait(qf, Long.MAX_VALUE)
+                .until(Wait.PATIENCE, () -> {
+                    var tried = qf.client()
+                            .post("/v1/vms/" + first.vm() + "/balance" + Text.inCell(cell), step, Duration.ZERO);
+                    return new Wait.Look<>(tried, tried.status() != 409, true, List.of());
+                })
+                .value();
+        if (answer.status() != 200) {
+            throw Received.fault(answer, "BALANCE STOPPED before " + names + ": ");
+        }
+        Wait.Look<IntentState> result = waiting.forIntent(answer, cell, OlderCoordinator.migrating(first));
         if (result.exit() == Exit.PENDING) {
             throw new CliFault(
                     Exit.PENDING,
                     Text.printable("BALANCE STOPPED by --wait; the migration of " + names + " to " + to + " goes on"));
         }
-        if (result.cell().vms().stream()
-                        .filter(vm -> vms.contains(vm.vm())
-                                && vm.host().equals(to)
-                                && vm.state().equals("running"))
-                        .count()
-                < vms.size()) {
-            String why = names + " stopped or moved elsewhere meanwhile";
-            if (!result.open().isEmpty()) {
-                Recovery.AwayVm stuck = result.open().get(0);
-                why = "VM " + stuck.name() + " stays on " + stuck.host() + ": " + stuck.detail();
-                request(
-                        qf,
-                        plan,
-                        stuck.vm(),
-                        stuck.host(),
-                        "BALANCE STOPPED: " + why + "; its move is not withdrawn: ");
-            }
-            throw new CliFault(Exit.REFUSED, Text.printable("BALANCE STOPPED: " + why));
+        if (result.exit() != Exit.OK) {
+            throw new CliFault(
+                    Exit.REFUSED,
+                    Text.printable("BALANCE STOPPED: VM " + first.name() + ": "
+                            + result.value().detail()));
         }
         say(qf, "MIGRATED: " + names + " to " + to);
-    }
-
-    private void request(Qf qf, Balance plan, String vm, String host, String refused) throws InterruptedException {
-        JsonObject step = ApiJson.object(new Balance.Step(
-                host, plan.hosts().stream().map(Balance.Load::host).toList()));
-        for (int looks = 0; ; looks++) {
-            CoordinatorClient.Answer answer =
-                    qf.client().post("/v1/vms/" + vm + "/balance" + Text.inCell(cell), step, Duration.ZERO);
-            if (answer.status() == 200) {
-                return;
-            }
-            if (answer.status() != 409 || looks == REFUSED_LOOKS) {
-                throw Received.fault(answer, refused);
-            }
-            Thread.sleep(MoveWait.LOOK_MS);
-        }
     }
 
     private static void say(Qf qf, String line) {

@@ -4,9 +4,11 @@ import io.quorumfence.coordinator.view.Stopping.CellStop;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.StopCalls;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -80,31 +82,28 @@ final class CellShutdownCommand implements Callable<Integer> {
     private int watch(Qf qf, Received<CellStop> ordered, long waitNs) throws InterruptedException {
         long limitNs = Math.min(
                 waitNs, TimeUnit.MILLISECONDS.toNanos(ordered.value().remainingMs() + 2 * StopCalls.POWER_OFF_MS));
-        ProgressPace progress = new ProgressPace();
-        Received<CellStop> now = ordered;
-        for (long begunNs = System.nanoTime(); ; Thread.sleep(MoveWait.LOOK_MS)) {
-            CellStop cell = now.value();
-            if (cell.state().equals("cancelled")) {
-                return print(qf, now, "CANCELLED: the hosts stay on", Exit.REFUSED);
-            }
-            if (cell.state().equals("powering-off")
-                    || (cell.state().equals("stopping-guests") && cell.running().isEmpty())) {
-                return print(qf, now, "POWERING OFF: " + guests(cell), Exit.OK);
-            }
-            if (System.nanoTime() - begunNs >= limitNs) {
-                return print(
-                        qf, now, "SHUTTING DOWN: " + guests(cell) + "; the agents go on by themselves", Exit.PENDING);
-            }
+        AtomicReference<Received<CellStop>> last = new AtomicReference<>(ordered);
+        Wait.Look<Received<CellStop>> end = new Wait(qf, limitNs).until(Duration.ZERO, () -> {
+            String progress = "no coordinator answers; the agents go on by themselves";
             try {
-                now = Received.get(qf, path(""), CellStop.class);
-                progress.show(
-                        qf,
-                        List.of(guests(now.value()) + "; "
-                                + Phrases.roughly(now.value().remainingMs()) + " until the deadline"));
+                last.set(Received.get(qf, path(""), CellStop.class));
+                progress = guests(last.get().value()) + "; "
+                        + Phrases.roughly(last.get().value().remainingMs()) + " until the deadline";
             } catch (CliFault silent) {
-                progress.show(qf, List.of("no coordinator answers; the agents go on by themselves"));
+                // The coordinators go down with their hosts.
             }
-        }
+            CellStop cell = last.get().value();
+            boolean isDone = cell.state().equals("powering-off")
+                    || (cell.state().equals("stopping-guests") && cell.running().isEmpty());
+            return new Wait.Look<>(last.get(), isDone, cell.state().equals("cancelled"), List.of(progress));
+        });
+        String guests = guests(end.value().value());
+        String line = switch (end.exit()) {
+            case Exit.OK -> "POWERING OFF: " + guests;
+            case Exit.PENDING -> "SHUTTING DOWN: " + guests + "; the agents go on by themselves";
+            default -> "CANCELLED: the hosts stay on";
+        };
+        return print(qf, end.value(), line, end.exit());
     }
 
     private static String guests(CellStop cell) {

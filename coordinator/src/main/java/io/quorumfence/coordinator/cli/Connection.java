@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.cli.CoordinatorClient.Answer;
+import io.quorumfence.coordinator.view.IntentState;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.JacksonCodec;
@@ -62,7 +63,7 @@ final class Connection {
         try (InputStream in = status < 400 ? call.getInputStream() : call.getErrorStream()) {
             String text = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
             if (!text.isBlank() && new JacksonCodec().fromString(text, Object.class) instanceof JsonObject body) {
-                return new Answer(status, body);
+                return new Answer(status, body, call.getHeaderField(IntentState.HEADER));
             }
             throw new DecodeException("not an object");
         }

@@ -37,8 +37,8 @@ final class CoordinatorClient {
         this.notes = notes;
     }
 
-    /** An answer, whatever its status. */
-    record Answer(int status, JsonObject body) {
+    /** An answer, whatever its status, with the id of the intent that the call has begun. */
+    record Answer(int status, JsonObject body, @Nullable String intent) {
         String text(String name) {
             return body.getString(name, "");
         }

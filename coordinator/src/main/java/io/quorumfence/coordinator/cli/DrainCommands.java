@@ -7,13 +7,13 @@ import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,7 +53,7 @@ final class DrainCommands {
     static final class Drain implements Callable<Integer> {
 
         /** A drain that is repeated clears old failures, and the agents' reports take a moment to show that. */
-        private static final int STUCK_LOOKS = 6;
+        private static final Duration STUCK = Duration.ofSeconds(3);
 
         @Spec
         @SuppressWarnings("NullAway.Init")
@@ -69,39 +69,41 @@ final class DrainCommands {
         @Override
         public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
-            long endNs = wait.endNs();
+            Wait waiting = new Wait(qf, wait.limitNs());
             Received<Receipts.DrainState> answer = change.send(qf, "/drain", null);
             String host = answer.value().host();
-            ProgressPace progress = new ProgressPace();
-            for (int stuck = 0; ; Thread.sleep(MoveWait.LOOK_MS)) {
-                Recovery.CellRecovery cell = MoveWait.look(qf, answer.value().cell());
-                List<PlannedVm> left =
-                        cell.vms().stream().filter(vm -> occupies(vm, host)).toList();
-                boolean current = cell.current();
-                stuck = current && left.stream().allMatch(Drain::stays) ? stuck + 1 : 0;
-                boolean empty = left.isEmpty() && current;
-                Optional<List<String>> shutOff = shutOff(cell, host);
-                if ((empty && shutOff.isPresent()) || stuck >= STUCK_LOOKS || System.nanoTime() >= endNs) {
-                    List<String> lines = new ArrayList<>(RecoveryScreens.table(left));
-                    lines.addAll(RecoveryScreens.afterAbort(left));
-                    lines.addAll(MigrationLines.ofHost(cell, host));
-                    lines.addAll(shutOffLines(shutOff, host));
-                    lines.add((empty ? "DRAINED" : "NOT EMPTY") + ": host " + host
-                            + " takes no VM until qf host resume " + host);
-                    shutOff.ifPresent(names -> answer.json().put("shutOff", names));
-                    answer.json().put("vms", left.stream().map(ApiJson::object).toList());
-                    answer.print(qf, lines);
-                    return empty ? Exit.OK : stuck >= STUCK_LOOKS ? Exit.REFUSED : Exit.PENDING;
-                }
-                progress.show(
-                        qf,
-                        Stream.concat(
-                                        MigrationLines.ofHost(cell, host).stream(),
-                                        left.stream()
-                                                .filter(PlannedVm::shutsDownInDrain)
-                                                .map(vm -> vm.name() + ": " + vm.detail()))
-                                .toList());
-            }
+            Wait.Look<Recovery.CellRecovery> end = waiting.until(
+                    STUCK, () -> look(MoveWait.look(qf, answer.value().cell()), host));
+            Recovery.CellRecovery cell = end.value();
+            List<PlannedVm> left = left(cell, host);
+            boolean empty = left.isEmpty() && cell.current();
+            List<String> lines = new ArrayList<>(RecoveryScreens.table(left));
+            lines.addAll(RecoveryScreens.afterAbort(left));
+            lines.addAll(MigrationLines.ofHost(cell, host));
+            lines.addAll(shutOffLines(shutOff(cell, host), host));
+            lines.add(
+                    (empty ? "DRAINED" : "NOT EMPTY") + ": host " + host + " takes no VM until qf host resume " + host);
+            shutOff(cell, host).ifPresent(names -> answer.json().put("shutOff", names));
+            answer.json().put("vms", left.stream().map(ApiJson::object).toList());
+            answer.print(qf, lines);
+            return empty ? Exit.OK : end.exit();
+        }
+
+        private static Wait.Look<Recovery.CellRecovery> look(Recovery.CellRecovery cell, String host) {
+            List<PlannedVm> left = left(cell, host);
+            List<String> progress = new ArrayList<>(MigrationLines.ofHost(cell, host));
+            left.stream()
+                    .filter(PlannedVm::shutsDownInDrain)
+                    .forEach(vm -> progress.add(vm.name() + ": " + vm.detail()));
+            return new Wait.Look<>(
+                    cell,
+                    cell.current() && left.isEmpty() && shutOff(cell, host).isPresent(),
+                    cell.current() && left.stream().allMatch(Drain::stays),
+                    progress);
+        }
+
+        private static List<PlannedVm> left(Recovery.CellRecovery cell, String host) {
+            return cell.vms().stream().filter(vm -> occupies(vm, host)).toList();
         }
 
         /** Empty until the host's agent knows of the drain. An older agent never says. */
@@ -157,31 +159,28 @@ final class DrainCommands {
         @Override
         public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
-            long endNs = wait.endNs();
+            Wait waiting = new Wait(qf, wait.limitNs());
             Received<Receipts.DrainState> answer = change.send(qf, "/resume", returnVms);
             List<String> lines =
                     new ArrayList<>(List.of("RESUMED: host " + answer.value().host() + " takes VMs again"));
-            int started = awaitStarts(qf, answer.value(), lines, endNs);
-            return Math.max(started, awaitReturns(qf, answer, lines, endNs));
+            int started = awaitStarts(qf, answer.value(), lines, waiting);
+            return Math.max(started, awaitReturns(qf, answer, lines, waiting));
         }
 
         /** Waits for the VMs that the drain has kept off, and adds those that do not run to the lines. */
-        private static int awaitStarts(Qf qf, Receipts.DrainState resumed, List<String> lines, long endNs)
+        private static int awaitStarts(Qf qf, Receipts.DrainState resumed, List<String> lines, Wait waiting)
                 throws InterruptedException {
-            for (int stuck = 0; ; Thread.sleep(MoveWait.LOOK_MS)) {
+            Wait.Look<List<PlannedVm>> end = waiting.until(Wait.PATIENCE, () -> {
                 List<PlannedVm> off = MoveWait.look(qf, resumed.cell()).vms().stream()
                         .filter(vm -> vm.host().equals(resumed.host()) && hasMaintenance(vm, "stop"))
                         .filter(vm -> !vm.state().equals("running") && !RecoveryRefusal.RESTART_OFF.is(vm.code()))
                         .toList();
-                stuck = off.stream()
-                                .anyMatch(vm -> Set.of("waiting", "starting").contains(vm.state()))
-                        ? 0
-                        : stuck + 1;
-                if (off.isEmpty() || stuck >= MoveWait.BLOCKED_LOOKS || System.nanoTime() >= endNs) {
-                    lines.addAll(RecoveryScreens.table(off));
-                    return off.isEmpty() ? Exit.OK : stuck >= MoveWait.BLOCKED_LOOKS ? Exit.REFUSED : Exit.PENDING;
-                }
-            }
+                boolean isStuck = off.stream()
+                        .noneMatch(vm -> Set.of("waiting", "starting").contains(vm.state()));
+                return new Wait.Look<>(off, off.isEmpty(), isStuck, List.of());
+            });
+            lines.addAll(RecoveryScreens.table(end.value()));
+            return end.exit();
         }
     }
 
@@ -208,16 +207,16 @@ final class DrainCommands {
         @Override
         public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
-            long endNs = wait.endNs();
+            Wait waiting = new Wait(qf, wait.limitNs());
             return awaitReturns(
                     qf,
                     Received.change(qf, host.path("/return"), new JsonObject(), Receipts.DrainState.class, ""),
                     List.of(),
-                    endNs);
+                    waiting);
         }
     }
 
-    private static int awaitReturns(Qf qf, Received<Receipts.DrainState> answer, List<String> heading, long endNs)
+    private static int awaitReturns(Qf qf, Received<Receipts.DrainState> answer, List<String> heading, Wait waiting)
             throws InterruptedException {
         String host = answer.value().host();
         String cell = answer.value().cell();
@@ -227,12 +226,22 @@ final class DrainCommands {
                 .filter(isDue)
                 .map(Recovery.AwayVm::vm)
                 .toList();
-        MoveWait.Result result = MoveWait.await(qf, cell, isDue, endNs);
-        List<String> back = result.cell().vms().stream()
+        Wait.Look<Recovery.CellRecovery> result = waiting.until(Wait.PATIENCE, () -> {
+            Recovery.CellRecovery now = MoveWait.look(qf, cell);
+            List<Recovery.AwayVm> open =
+                    Text.orNone(now.away()).stream().filter(isDue).toList();
+            return new Wait.Look<>(
+                    now,
+                    now.current() && open.isEmpty(),
+                    now.current() && open.stream().noneMatch(vm -> vm.state().equals("returning")),
+                    MigrationLines.among(
+                            now, moving -> open.stream().anyMatch(vm -> vm.vm().equals(moving.vm()))));
+        });
+        List<String> back = result.value().vms().stream()
                 .filter(vm -> vm.host().equals(host) && due.contains(vm.vm()))
                 .map(PlannedVm::name)
                 .toList();
-        List<Recovery.AwayVm> away = Text.orNone(result.cell().away()).stream()
+        List<Recovery.AwayVm> away = Text.orNone(result.value().away()).stream()
                 .filter(vm -> vm.home().equals(host))
                 .toList();
         List<String> lines = new ArrayList<>(heading);
@@ -240,7 +249,7 @@ final class DrainCommands {
             lines.add("RETURNED to " + host + ": " + String.join(", ", back));
         }
         lines.addAll(RecoveryScreens.away(away));
-        lines.addAll(MoveWait.progress(result.cell(), result.open()));
+        lines.addAll(result.progress());
         answer.json()
                 .put("returned", back)
                 .put("away", away.stream().map(ApiJson::object).toList());

@@ -39,6 +39,14 @@ record Received<T extends Record>(T value, JsonObject json) {
         return change(qf, path, ApiJson.object(body), type, refused);
     }
 
+    /** The answer to a command that may still be under way. */
+    static <T extends Record> Received<T> accepted(CoordinatorClient.Answer answer, Class<T> type, String refused) {
+        if (answer.status() != 200 && answer.status() != 202) {
+            throw fault(answer, refused);
+        }
+        return of(answer.body(), type);
+    }
+
     /** Status 409 is a refusal, which has an exit code of its own. */
     static CliFault fault(CoordinatorClient.Answer answer, String refused) {
         return answer.status() == 409

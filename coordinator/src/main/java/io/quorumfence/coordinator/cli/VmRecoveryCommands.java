@@ -1,21 +1,20 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.IntentState;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Receipts;
-import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.wire.api.PolicyField;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,6 +38,11 @@ final class VmRecoveryCommands {
 
         String name() {
             return name;
+        }
+
+        @Nullable
+        String cell() {
+            return cell;
         }
 
         String path(String below) {
@@ -129,103 +133,49 @@ final class VmRecoveryCommands {
                 description = "whose definition, if those of a stopped VM differ")
         private @Nullable String from;
 
+        @Option(names = "--why", paramLabel = "TEXT", description = "kept in the VM's history")
+        private @Nullable String why;
+
         @Mixin
         private MoveWait wait = new MoveWait();
 
         @Override
         public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
-            return migrate(qf, wait.endNs(), true);
-        }
-
-        private int migrate(Qf qf, long endNs, boolean mayRepeat) throws InterruptedException {
+            Wait waiting = new Wait(qf, wait.limitNs());
             CoordinatorClient.Answer answer = qf.client()
-                    .post(vm.path("/migrate"), ApiJson.object(new Requests.Migration(host, from)), Duration.ZERO);
+                    .post(
+                            vm.path("/migrate"),
+                            ApiJson.object(new Requests.Migration(host, from, null, why)),
+                            Duration.ZERO);
             if (answer.status() != 200 || answer.text("state").equals(VmState.STOPPED.word())) {
-                return VmStartCommand.print(
-                        qf, answer, vm.name, "MIGRATED: VM %s is on %s, and stays off", "MIGRATING");
+                return VmStartCommand.finish(qf, answer, vm, waiting, VmIntent.Goal.MOVE);
             }
             PlannedVm plan = Received.of(answer.body(), PlannedVm.class).value();
-            List<PlannedVm> partners = partners(qf, plan);
-            MoveWait.Result result = MoveWait.await(
-                    qf,
-                    vm.cell,
-                    away -> away.vm().equals(plan.vm())
-                            || partners.stream().anyMatch(one -> one.vm().equals(away.vm())),
-                    endNs);
-            if (mayRepeat
-                    && result.exit() == Exit.OK
-                    && result.cell().vms().stream().noneMatch(one -> one.vm().equals(plan.vm()))) {
-                // It had just been stopped, so its definition moves instead.
-                return migrate(qf, endNs, false);
-            }
-            PlannedVm now = result.cell().vms().stream()
+            Wait.Look<IntentState> end = waiting.forIntent(answer, vm.cell, OlderCoordinator.migrating(plan));
+            List<String> partners = end.value().partners();
+            List<String> lines = new ArrayList<>(end.progress());
+            lines.add(
+                    switch (end.exit()) {
+                        case Exit.OK ->
+                            (plan.host().equals(plan.destination()) ? "STAYS" : "MIGRATED") + ": VM " + plan.name()
+                                    + " is on " + plan.destination()
+                                    + (partners.isEmpty() ? "" : ", together with " + Phrases.some(partners));
+                        case Exit.PENDING ->
+                            "MIGRATING: VM " + plan.name() + " is on its way to " + plan.destination()
+                                    + "; see qf recovery";
+                        default ->
+                            throw new CliFault(
+                                    Exit.REFUSED,
+                                    Text.printable("NOT MIGRATED: VM " + plan.name() + ": "
+                                            + end.value().detail()));
+                    });
+            PlannedVm now = MoveWait.look(qf, vm.cell).vms().stream()
                     .filter(one -> one.vm().equals(plan.vm()))
                     .findFirst()
                     .orElse(plan);
-            String line;
-            if (result.exit() == Exit.PENDING) {
-                line = "MIGRATING: VM " + plan.name() + " is on its way to " + plan.destination() + "; see qf recovery";
-            } else if (now.host().equals(plan.destination()) && result.open().isEmpty()) {
-                line = (now.host().equals(plan.host()) ? "STAYS" : "MIGRATED") + ": VM " + plan.name() + " is on "
-                        + now.host()
-                        + (partners.isEmpty()
-                                ? ""
-                                : ", together with "
-                                        + Phrases.some(partners.stream()
-                                                .map(PlannedVm::name)
-                                                .toList()));
-            } else {
-                throw withdrawn(qf, result);
-            }
-            List<String> lines = new ArrayList<>(MoveWait.progress(result.cell(), result.open()));
-            lines.add(line);
             Text.print(qf, ApiJson.object(now), lines);
-            return result.exit();
-        }
-
-        /** The VMs of keep-together groups that are due on the same host. */
-        private List<PlannedVm> partners(Qf qf, PlannedVm plan) {
-            if (!hasGroup(plan)) {
-                return List.of();
-            }
-            Recovery.CellRecovery cell = MoveWait.look(qf, vm.cell);
-            Set<String> due = Text.orNone(cell.away()).stream()
-                    .filter(away -> away.home().equals(plan.destination())
-                            && away.state().equals("returning"))
-                    .map(Recovery.AwayVm::vm)
-                    .collect(Collectors.toSet());
-            return cell.vms().stream()
-                    .filter(one ->
-                            hasGroup(one) && due.contains(one.vm()) && !one.vm().equals(plan.vm()))
-                    .toList();
-        }
-
-        private static boolean hasGroup(PlannedVm one) {
-            return one.policy() != null && !Text.orNone(one.policy().together()).isEmpty();
-        }
-
-        /** A request that stood on would move the VM when nobody expects it. */
-        private CliFault withdrawn(Qf qf, MoveWait.Result result) {
-            String name = vm.name;
-            String why = " was stopped or moved elsewhere meanwhile";
-            if (!result.open().isEmpty()) {
-                Recovery.AwayVm stuck = result.open().get(0);
-
-                name = stuck.name();
-                why = " stays on " + keep(qf, stuck).host() + ": " + stuck.detail();
-            }
-            return new CliFault(Exit.REFUSED, Text.printable("NOT MIGRATED: VM " + name + why));
-        }
-
-        private PlannedVm keep(Qf qf, Recovery.AwayVm stuck) {
-            return Received.change(
-                            qf,
-                            "/v1/vms/" + stuck.vm() + "/migrate" + Text.inCell(vm.cell),
-                            new Requests.Migration(stuck.host()),
-                            PlannedVm.class,
-                            "VM " + vm.name + ": ")
-                    .value();
+            return end.exit();
         }
     }
 

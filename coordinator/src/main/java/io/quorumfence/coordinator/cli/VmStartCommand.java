@@ -1,9 +1,12 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.IntentState;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.recovery.VmIntent;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -39,45 +42,67 @@ final class VmStartCommand implements Callable<Integer> {
             description = "start a stopped VM whose definition may be out of date; this can lose data")
     private boolean force;
 
-    @Option(
-            names = "--wait",
-            paramLabel = "TIME",
-            description = "how long to wait for the result; at most and by default 5m")
+    @Option(names = "--wait", paramLabel = "TIME", description = "how long to wait for the result; default 5m")
     private String wait = "5m";
 
     @Mixin
     private AuditOptions audit = new AuditOptions();
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         Qf qf = RecoveryScreens.root(spec);
-        CoordinatorClient.Answer answer = qf.client()
-                .post(
-                        vm.path("/start"),
-                        ApiJson.object(new Requests.VmStart(host, from, force, wait, audit.by, audit.why)),
-                        Duration.ZERO);
+        Wait waiting = new Wait(qf, StopOptions.nanos("--wait", wait));
+        CoordinatorClient.Answer answer = ask(qf, "0s");
+        if (answer.status() == 202 && answer.intent() == null) {
+            // A coordinator of 0.5 tells the outcome only to a call that waits.
+            answer = ask(qf, wait);
+        }
         if (ApiRefusal.NOT_FOUND.is(answer.text("code"))) {
             throw new CliFault(
                     Exit.UNAVAILABLE, "this coordinator is of an earlier release; upgrade it, or use virsh start");
         }
-        return print(qf, answer, vm.name(), "RUNNING: VM %s runs on %s", "STARTING");
+        return finish(qf, answer, vm, waiting, VmIntent.Goal.START);
     }
 
-    /**
-     * Prints the answer to a start or to the move of a stopped VM, and returns the exit code.
-     *
-     * @param done a format for the VM's name and host
-     */
-    static int print(Qf qf, CoordinatorClient.Answer answer, String asked, String done, String pending) {
-        if (answer.status() != 200 && answer.status() != 202) {
-            throw Received.fault(answer, "VM " + asked + ": ");
+    private CoordinatorClient.Answer ask(Qf qf, String time) {
+        return qf.client()
+                .post(
+                        vm.path("/start"),
+                        ApiJson.object(new Requests.VmStart(host, from, force, time, audit.by, audit.why)),
+                        Duration.ZERO);
+    }
+
+    /** Waits for a start or for the move of a stopped VM, prints the outcome, and returns the exit code. */
+    static int finish(
+            Qf qf, CoordinatorClient.Answer answer, VmRecoveryCommands.NamedVm vm, Wait wait, VmIntent.Goal goal)
+            throws InterruptedException {
+        boolean starts = goal == VmIntent.Goal.START;
+        Received<PlannedVm> asked = Received.accepted(answer, PlannedVm.class, "VM " + vm.name() + ": ");
+        JsonObject shown = asked.json();
+        int exit = answer.status() == 200 ? Exit.OK : Exit.PENDING;
+        if (exit == Exit.PENDING && answer.intent() != null) {
+            Wait.Look<IntentState> end = wait.forIntent(
+                    answer, vm.cell(), new OlderCoordinator(goal, asked.value().vm(), "", Long.MAX_VALUE));
+            IntentState intent = end.value();
+            exit = end.exit();
+            if (exit == Exit.REFUSED) {
+                throw new CliFault(
+                        exit, Text.printable("VM " + vm.name() + ": " + intent.code() + ": " + intent.detail()));
+            }
+            shown.put("detail", intent.detail());
+            if (exit == Exit.OK) {
+                shown.put("host", intent.host()).put("state", starts ? "running" : "stopped");
+            }
         }
-        Received<PlannedVm> received = Received.of(answer.body(), PlannedVm.class);
-        PlannedVm now = received.value();
-        String line = answer.status() == 200
-                ? done.formatted(now.name(), now.host()) + Text.after("; ", now.detail())
-                : pending + ": VM " + now.name() + ": " + now.detail() + "; qf explain vm shows the result";
-        received.print(qf, List.of(line));
-        return answer.status() == 200 ? Exit.OK : Exit.PENDING;
+        PlannedVm now = Received.of(shown, PlannedVm.class).value();
+        String done = starts ? "RUNNING: VM %s runs on %s" : "MIGRATED: VM %s is on %s, and stays off";
+        asked.print(
+                qf,
+                List.of(
+                        exit == Exit.OK
+                                ? done.formatted(now.name(), now.host()) + Text.after("; ", now.detail())
+                                : (starts ? "STARTING" : "MIGRATING") + ": VM " + now.name()
+                                        + Text.after(": ", now.detail()) + "; qf explain vm shows the result"));
+        return exit;
     }
 }

@@ -1,10 +1,10 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.IntentState;
 import io.quorumfence.coordinator.view.Stopping;
-import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.recovery.VmIntent;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -82,54 +82,34 @@ final class VmStopCommands {
         private StopOptions options = new StopOptions();
 
         int shutDown(String deadline) throws InterruptedException {
-            return stop(
-                    "/shutdown",
-                    options.request(deadline),
-                    StopOptions.nanos("--deadline", deadline),
-                    "its guest has not shut down within " + deadline + "; qf vm stop " + name + " forces it");
+            return stop("/shutdown", options.request(deadline), StopOptions.nanos("--deadline", deadline));
         }
 
         int destroy() throws InterruptedException {
-            return stop("/stop", options.request(), DESTROY_NS, "libvirt has not ended it; check it with virsh there");
+            return stop("/stop", options.request(), DESTROY_NS);
         }
 
-        private int stop(String route, Record body, long limitNs, String overdue) throws InterruptedException {
+        private int stop(String route, Record body, long limitNs) throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
-            long waitNs = options.waitNs();
+            Wait wait = new Wait(qf, options.waitNs());
             String path = "/v1/vms/" + Text.encoded(name) + route + Text.inCell(options.cell);
-            Stopping.VmStop vm = Received.change(qf, path, body, Stopping.VmStop.class, "VM " + name + ": ")
+            CoordinatorClient.Answer answer = qf.client().post(path, ApiJson.object(body), Duration.ZERO);
+            Stopping.VmStop vm = Received.accepted(answer, Stopping.VmStop.class, "VM " + name + ": ")
                     .value();
-            ProgressPace progress = new ProgressPace();
-            for (long begunNs = System.nanoTime(); ; Thread.sleep(MoveWait.LOOK_MS)) {
-                Recovery.CellRecovery cell = MoveWait.look(qf, options.cell);
-                PlannedVm now = cell.vms().stream()
-                        .filter(one -> one.vm().equals(vm.vm()))
-                        .findFirst()
-                        .orElse(null);
-                long waitedNs = System.nanoTime() - begunNs;
-                if (now == null && cell.current()) {
-                    print(qf, vm, "stopped", "is off, and stays off until you start it");
-                    return Exit.OK;
-                }
-                if (now != null && !now.host().equals(vm.host())) {
-                    throw refused(now, "it has moved meanwhile; repeat the command");
-                }
-                if (now != null && cell.current() && waitedNs > limitNs + REPORT_NS) {
-                    throw refused(now, overdue);
-                }
-                if (waitedNs >= Math.min(waitNs, limitNs + DESTROY_NS)) {
-                    print(qf, vm, "stopping", "has not ended yet on " + vm.host() + "; see qf vms");
-                    return Exit.PENDING;
-                }
-                if (now != null && RecoveryRefusal.GUEST_STOPPING.is(now.code())) {
-                    progress.show(qf, List.of(vm.name() + ": " + now.detail()));
-                }
+            Wait.Look<IntentState> end = wait.forIntent(
+                    answer,
+                    options.cell,
+                    new OlderCoordinator(VmIntent.Goal.STOP, vm.vm(), vm.host(), limitNs + REPORT_NS));
+            switch (end.exit()) {
+                case Exit.OK -> print(qf, vm, "stopped", "is off, and stays off until you start it");
+                case Exit.PENDING -> print(qf, vm, "stopping", "has not ended yet on " + vm.host() + "; see qf vms");
+                default ->
+                    throw new CliFault(
+                            Exit.REFUSED,
+                            Text.printable("NOT STOPPED: VM " + vm.name() + " on " + vm.host() + ": "
+                                    + end.value().detail()));
             }
-        }
-
-        private static CliFault refused(PlannedVm vm, String why) {
-            return new CliFault(
-                    Exit.REFUSED, Text.printable("NOT STOPPED: VM " + vm.name() + " on " + vm.host() + ": " + why));
+            return end.exit();
         }
 
         private static void print(Qf qf, Stopping.VmStop vm, String state, String text) {

@@ -14,6 +14,7 @@ import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.core.recovery.VmRequest;
+import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -22,12 +23,14 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -149,10 +152,16 @@ public final class RecoveryLoop implements GateListener {
         return call(agent, StopCalls.CELL, order, Receipt.class);
     }
 
-    /** Begins to start a VM or to move a stopped one, unless it has an open request. */
+    /** Begins to start a VM or to move a stopped one. */
     public VmRequest ask(VmRequest.Wish wish) {
         stepSoon();
         return planner.requests().ask(wish, gate.nowNs());
+    }
+
+    /** Begins an intent. Only a balance names the hosts that were in service for its plan. */
+    public Request ask(VmId vm, VmIntent.Wish wish, VmIntent.Author author, List<HostId> inService) {
+        stepSoon();
+        return planner.intents().ask(vm, wish, author, inService, gate.nowNs());
     }
 
     /** Takes a stopped VM out of the catalog. One agent is enough. */
@@ -281,7 +290,8 @@ public final class RecoveryLoop implements GateListener {
                     long before = planner.catalog().sequence();
                     planner.reported(host, report.result(), gate.nowNs());
                     tellMemoryLimit(host, cursor, report.result());
-                    if (planner.catalog().sequence() != before) {
+                    if (planner.catalog().sequence() != before
+                            || !planner.intents().areClosed()) {
                         stepSoon();
                     }
                     vertx.setTimer(
@@ -388,6 +398,15 @@ public final class RecoveryLoop implements GateListener {
         }
         if (command instanceof RecoveryCommand.Inquire ask) {
             return call(ask.agent(), InventoryCalls.INQUIRE, ask.inquiry(), Receipt.class);
+        }
+        if (command instanceof RecoveryCommand.ShareIntents share) {
+            return call(share.agent(), IntentBook.SHARE, share.intents(), Receipt.class);
+        }
+        if (command instanceof RecoveryCommand.EditCatalog change) {
+            return edit(change.edit());
+        }
+        if (command instanceof RecoveryCommand.ForgetRun down) {
+            return forget(down.run().vm());
         }
         if (command instanceof RecoveryCommand.ResetGuest reset) {
             return call(reset.agent(), RecoveryCalls.RESET, reset.run(), Receipt.class);

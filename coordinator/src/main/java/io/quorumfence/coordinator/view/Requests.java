@@ -117,7 +117,15 @@ public final class Requests {
     }
 
     @JsonInclude(NON_NULL)
-    public record Migration(@Nullable String host, @Nullable String from) {
+    public record Migration(
+            @Nullable String host,
+            @Nullable String from,
+            @Nullable String by,
+            @Nullable String why) {
+        public Migration(@Nullable String host, @Nullable String from) {
+            this(host, from, null, null);
+        }
+
         public Migration(@Nullable String host) {
             this(host, null);
         }

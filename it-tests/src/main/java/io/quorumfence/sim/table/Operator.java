@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.StopCalls;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.sim.table.VmLog.Wish;
 import io.quorumfence.sim.world.SimHost;
@@ -88,20 +89,23 @@ final class Operator {
     }
 
     /**
-     * Sends the order of {@code qf vm shutdown}, or without a deadline that of {@code qf vm stop}. It binds the cell
-     * once the coordinator shows the VM as stopped, which is when the command reports success.
+     * {@code qf vm shutdown} or {@code qf vm stop}. It binds the cell once the command reports success.
      */
     void stop(SimHost host, boolean isForced) {
         VmId vm = Site.vm(host, RUNNING);
-        qf(coordinator -> coordinator.planner().catalog().vm(vm).ifPresent(entry -> {
+        qf(coordinator -> {
             site.vms.wish(vm, Wish.STOPPING);
-            coordinator.send(new StopCalls.Stop(vm, entry.at(), isForced ? 0 : GUEST_DEADLINE_MS, isForced, null));
-            long endNs = site.cell.time.nowNs() + 90 * Site.SECOND; // the deadline, and the agent's for a destroy
+            var request = coordinator.ask(
+                    vm,
+                    isForced
+                            ? new VmIntent.Wish(VmIntent.Goal.STOP, null, null, false)
+                            : new VmIntent.Wish(VmIntent.Goal.SHUT_DOWN, null, null, false, GUEST_DEADLINE_MS));
             site.waitFor(
-                    () -> coordinator.planner().catalog().isStopped(vm) || site.cell.time.nowNs() > endNs,
-                    () -> site.vms.wish(
-                            vm, coordinator.planner().catalog().isStopped(vm) ? Wish.STOPPED : Wish.STOPPING));
-        }));
+                    () -> request.outcome().isPresent() || !site.runs(coordinator),
+                    () -> request.outcome()
+                            .filter(end -> end.stage() == VmIntent.Stage.DONE)
+                            .ifPresent(done -> site.vms.wish(vm, Wish.STOPPED)));
+        });
     }
 
     void drainAndResume(SimHost host) {

@@ -10,15 +10,18 @@ import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.core.recovery.VmRequest;
+import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.StopCalls;
+import io.quorumfence.model.recovery.VmIntent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,8 +85,27 @@ public final class SimPlanner {
     /** As {@code qf vm start}, or {@code qf vm migrate} for a stopped VM. */
     public VmRequest ask(VmRequest.Wish wish) {
         VmRequest request = planner.requests().ask(wish, gate.nowNs());
-        recovery.watch.requested(
-                vm -> wish.starts() && wish.vm().equals(vm) && request.outcome().isEmpty());
+        watch(planner.intents().latest(wish.vm(), gate.nowNs()).orElseThrow());
+        return request;
+    }
+
+    /** What the API does for {@code qf vm start}, {@code shutdown}, {@code stop} and {@code migrate}. */
+    public Request ask(VmId vm, VmIntent.Wish wish) {
+        var author = new VmIntent.Author("operator", "", cell.time.nowNs() / SimCell.MILLI);
+        return watch(planner.intents().ask(vm, wish, author, List.of(), gate.nowNs()));
+    }
+
+    /** The intent as this coordinator shows it. */
+    public Optional<Request> find(String intent) {
+        return planner.intents().find(intent, gate.nowNs());
+    }
+
+    private Request watch(Request request) {
+        stepSoon();
+        VmIntent intent = request.intent();
+        recovery.watch.requested(vm -> intent.goal() == VmIntent.Goal.START
+                && intent.vm().equals(vm)
+                && request.outcome().isEmpty());
         return request;
     }
 
@@ -121,13 +143,7 @@ public final class SimPlanner {
 
     /** As {@code qf vm migrate}. */
     public void migrate(VmId vm, SimHost to) {
-        edit(MoveEdits.assign(
-                planner.catalog(),
-                planner.planGroupMigration(
-                        planner.catalog().vm(vm).orElseThrow(),
-                        Optional.of(to.id),
-                        gate.facts().orElseThrow(),
-                        gate.nowNs())));
+        ask(vm, new VmIntent.Wish(VmIntent.Goal.MIGRATE, to.id, null, false));
     }
 
     /** As {@code qf host resume}. */
@@ -185,7 +201,7 @@ public final class SimPlanner {
                 cursors.put(host.id, report.feed().next());
                 long before = planner.catalog().sequence();
                 planner.reported(host.id, recovery.withoutDirect.contains(host) ? older(report) : report, gate.nowNs());
-                if (planner.catalog().sequence() != before) {
+                if (planner.catalog().sequence() != before || !planner.intents().areClosed()) {
                     stepSoon();
                 }
                 cell.time.after(POLL_PAUSE_NS, () -> poll(host));
@@ -255,6 +271,17 @@ public final class SimPlanner {
             send(relayed.agent(), relayed.order());
         } else if (command instanceof RecoveryCommand.Inquire ask) {
             tell(ask.agent(), InventoryCalls.INQUIRE, ask.inquiry());
+        } else if (command instanceof RecoveryCommand.ShareIntents share) {
+            tell(share.agent(), IntentBook.SHARE, share.intents());
+        } else if (command instanceof RecoveryCommand.EditCatalog change) {
+            edit(change.edit());
+        } else if (command instanceof RecoveryCommand.ForgetRun down) {
+            planner.reportingCurrent().stream()
+                    .findFirst()
+                    .ifPresent(host -> tell(
+                            host,
+                            RecoveryCalls.EDIT,
+                            new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, down.run())));
         } else if (command instanceof RecoveryCommand.ResetGuest reset) {
             tell(reset.agent(), RecoveryCalls.RESET, reset.run());
         } else if (command instanceof RecoveryCommand.DropPermit drop) {

@@ -383,6 +383,11 @@ public final class Catalog {
         }
     }
 
+    /** Wakes this replica's readers for news that is kept elsewhere, and returns the sequence of that news. */
+    public long advance() {
+        return ++sequence;
+    }
+
     /** Tells this replica's readers how the inquiries on its host stand. */
     public void answer(List<InventoryCalls.Answer> now) {
         if (!answers.equals(now)) {

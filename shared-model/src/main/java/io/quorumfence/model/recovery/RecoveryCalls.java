@@ -70,9 +70,19 @@ public final class RecoveryCalls {
      *
      * @param capabilities see {@link Capability}; ask {@link #supported} instead
      * @param stops null from an older agent
+     * @param intents those that have changed since the cursor; null from an older agent, and before the last page
      */
     public record Report(
-            Feed feed, Capacity capacity, @Nullable List<String> capabilities, StopCalls.@Nullable Progress stops) {
+            Feed feed,
+            Capacity capacity,
+            @Nullable List<String> capabilities,
+            StopCalls.@Nullable Progress stops,
+            IntentBook.@Nullable Shared intents) {
+        public Report(
+                Feed feed, Capacity capacity, @Nullable List<String> capabilities, StopCalls.@Nullable Progress stops) {
+            this(feed, capacity, capabilities, stops, null);
+        }
+
         public Report(Feed feed, Capacity capacity, @Nullable List<String> capabilities) {
             this(feed, capacity, capabilities, null);
         }

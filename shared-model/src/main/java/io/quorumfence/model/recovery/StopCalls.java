@@ -92,7 +92,7 @@ public final class StopCalls {
      */
     public record Asked(VmId vm, boolean restarts, boolean overdue, String trouble) {}
 
-    private static void requireDeadline(long ms) {
+    static void requireDeadline(long ms) {
         if (ms < 0 || ms > DEADLINE_MAX_MS) {
             throw new IllegalArgumentException("deadlineMs must be from 0 to " + DEADLINE_MAX_MS);
         }

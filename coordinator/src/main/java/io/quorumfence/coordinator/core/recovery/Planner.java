@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.coordinator.core.recovery.forecast.Balancer;
 import io.quorumfence.coordinator.core.recovery.forecast.LossPlans;
 import io.quorumfence.coordinator.core.recovery.forecast.RuleBreaches;
+import io.quorumfence.coordinator.core.recovery.intent.Intents;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Holds;
 import io.quorumfence.coordinator.core.recovery.lifecycle.LostRuns;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
@@ -45,6 +46,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Automatic recovery of one cell. Each step compares the agents' catalog with the state of the cell, so a new planner
@@ -58,14 +60,14 @@ public final class Planner {
     private final RecoverySettings settings;
     private final Catalog catalog = new Catalog();
     private final Restarts restarts;
-    private final VmRequests requests;
+    private final Intents intents;
     private final Migrations migrations = new Migrations();
     private final MaintenanceStops maintenance = new MaintenanceStops();
     private final Drains drains = new Drains(migrations, maintenance);
     private final Returns returns = new Returns(migrations);
     private final Shutdowns shutdowns = new Shutdowns();
     private final Stops stops = new Stops();
-    private final Precedence precedence = new Precedence(stops, maintenance, returns);
+    private final Precedence precedence;
     private final Resets resets = new Resets();
     private final Map<HostId, String> processes = new HashMap<>();
     private final LostRuns lostRuns = new LostRuns();
@@ -89,6 +91,7 @@ public final class Planner {
     private boolean isCurrent;
     private boolean lacksCatalog;
     private long blindSinceNs = Long.MAX_VALUE;
+    private long steppedNs;
     private long forgetNs = Long.MIN_VALUE;
 
     /**
@@ -98,7 +101,8 @@ public final class Planner {
     public Planner(CellId cell, RecoverySettings settings, String process, boolean namesSiblings) {
         this.settings = settings;
         restarts = new Restarts(cell, process, namesSiblings);
-        requests = new VmRequests(process);
+        intents = new Intents(process, returns);
+        precedence = new Precedence(intents, stops, maintenance, returns);
     }
 
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
@@ -117,7 +121,7 @@ public final class Planner {
             readWhole.add(host);
         }
         confirmations.note(host, report.feed().changes());
-        requests.reported(host, report.feed().changes());
+        intents.reported(host, report, nowNs);
         report.feed().changes().drains().stream()
                 .filter(drain -> drain.host().equals(host))
                 .forEach(drain -> ownDrains.put(host, drain));
@@ -160,6 +164,13 @@ public final class Planner {
      */
     public List<RecoveryCommand> step(
             Optional<CellFacts> known, Function<String, Optional<Verdict>> verdicts, long nowNs) {
+        steppedNs = nowNs;
+        return Stream.concat(plan(known, verdicts, nowNs).stream(), intents.share(reports.keySet(), nowNs).stream())
+                .toList();
+    }
+
+    private List<RecoveryCommand> plan(
+            Optional<CellFacts> known, Function<String, Optional<Verdict>> verdicts, long nowNs) {
         reports.entrySet()
                 .removeIf(host -> host.getValue().isOld(nowNs) && !recent.busy().contains(host.getKey()));
         isCurrent = known.isPresent() && hasCatalogs(known.get(), nowNs);
@@ -174,11 +185,12 @@ public final class Planner {
         inputs.observe(
                 List.of(
                         catalog.sequence(),
+                        intents.sequence(),
                         facts.withoutLatencyBelow(settings.slowStorage().toMillis()),
                         reports.values().stream().map(HostFindings::essence).toList(),
                         recent),
                 nowNs);
-        if (inputs.isCurrent(rested) && requests.areClosed() && losses.areSettled()) {
+        if (inputs.isCurrent(rested) && intents.areClosed() && losses.areSettled()) {
             return List.of();
         }
         Pass pass = pass(facts, nowNs);
@@ -186,7 +198,7 @@ public final class Planner {
         stops.observe(pass);
         returns.observe(pass);
         migrations.reserve(pass);
-        requests.prepare(pass, stops.isCellShuttingDown());
+        intents.pursue(pass, stops.isCellShuttingDown());
         precedence.decideAll(pass);
         carryOut(pass, verdicts);
         losses.step(pass, assumed -> pass(assumed, nowNs));
@@ -208,7 +220,7 @@ public final class Planner {
         Map<VmId, VmOutlook> starts = restarts.step(pass, verdicts);
         // A stopped VM raises no alert, and shows in no list of recovery.
         starts.values().stream().filter(vm -> !catalog.isStopped(vm.vm())).forEach(pass::show);
-        requests.conclude(pass, starts);
+        intents.conclude(pass, starts);
         if (settings.mode() == RecoverySettings.Mode.RESTART) {
             pass.facts.having(CellFacts.Health.GONE).forEach(pass::showUnknown);
         }
@@ -329,7 +341,11 @@ public final class Planner {
     }
 
     public VmRequests requests() {
-        return requests;
+        return new VmRequests(intents, catalog, () -> steppedNs);
+    }
+
+    public Intents intents() {
+        return intents;
     }
 
     public Stops stops() {

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.coordinator.core.recovery.intent.Intents;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Decision;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Resets;
@@ -22,13 +23,13 @@ final class Precedence {
     /** The first rule that applies decides. ARCHITECTURE.md has the same table. */
     private final List<Rule> table;
 
-    Precedence(Stops stops, MaintenanceStops maintenance, Returns returns) {
+    Precedence(Intents intents, Stops stops, MaintenanceStops maintenance, Returns returns) {
         table = List.of(
+                when(intents::stops, new Decision.Stop(Decision.Cause.REQUEST)),
                 stops::plannedWait,
                 when(
                         (pass, vm) -> pass.runs(vm) && stops.isCellShuttingDown(),
                         new Decision.Stop(Decision.Cause.CELL_SHUTDOWN)),
-                when(Pass::isStoppedByOperator, new Decision.Stop(Decision.Cause.REQUEST)),
                 (pass, vm) -> Optional.ofNullable(pass.migrations.get(vm.vm())).map(Decision.Follow::new),
                 when(Resets::isDue, new Decision.Reset()),
                 when(maintenance::isUnderWay, new Decision.Stop(Decision.Cause.MAINTENANCE)),

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.StopCalls;
@@ -40,4 +41,13 @@ public sealed interface RecoveryCommand {
 
     /** Tell the agent that an operator still asks for this VM. */
     record Inquire(HostId agent, InventoryCalls.Inquiry inquiry) implements RecoveryCommand {}
+
+    /** Give the agent these intents. */
+    record ShareIntents(HostId agent, IntentBook.Shared intents) implements RecoveryCommand {}
+
+    /** Send the edit to its {@link Planner#takers}. */
+    record EditCatalog(RecoveryCalls.Edit edit) implements RecoveryCommand {}
+
+    /** Have one agent record that this run, which is down, stays off. */
+    record ForgetRun(RecoveryCalls.Run run) implements RecoveryCommand {}
 }

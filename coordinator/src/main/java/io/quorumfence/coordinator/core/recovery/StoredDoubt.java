@@ -52,7 +52,7 @@ public record StoredDoubt(String code, String reason, String nextStep) {
         return catalog.hold(vm, copy).map(hold -> of(hold, catalog, vm, copy));
     }
 
-    static StoredDoubt of(Machine.Hold hold, Catalog catalog, VmId vm, StoredVm.Copy copy) {
+    public static StoredDoubt of(Machine.Hold hold, Catalog catalog, VmId vm, StoredVm.Copy copy) {
         return new StoredDoubt(
                 hold.code(),
                 "Its definition may be out of date: " + hold.why() + ".",

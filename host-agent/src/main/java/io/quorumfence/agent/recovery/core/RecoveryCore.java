@@ -367,6 +367,13 @@ public final class RecoveryCore {
         acts.operator(edit);
     }
 
+    /** The VMs that this agent is starting or defining. */
+    public List<VmId> starting() {
+        return Stream.concat(jobs.starting.stream(), jobs.receiving.stream())
+                .sorted()
+                .toList();
+    }
+
     /** Whether the answer of {@link #startRefusal} depends on what the other hosts know. */
     public boolean dependsOnPeers(VmId vm) {
         return !jobs.starting.contains(vm)

@@ -35,7 +35,7 @@ public final class Outlooks {
         return pass.stops(entry, Decision.Cause.REQUEST)
                 ? Optional.of(stopping(
                         entry,
-                        Phase.RUNNING,
+                        pass.runs(entry) ? Phase.RUNNING : Phase.WAITING,
                         pass.asked(entry).map(StopCalls.Asked::trouble).orElse("")))
                 : Optional.empty();
     }

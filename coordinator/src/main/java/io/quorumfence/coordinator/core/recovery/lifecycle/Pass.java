@@ -67,6 +67,9 @@ public final class Pass {
     /** The VMs that an operator wants started now. */
     public final Map<VmId, Decision.Start> requested = new LinkedHashMap<>();
 
+    /** The VMs whose requested migration is off, although the catalog still has it. */
+    public final Set<VmId> unassigned = new HashSet<>();
+
     private final Map<VmId, Decision> decisions = new HashMap<>();
     private final Map<VmId, VmOutlook> outlooks = new LinkedHashMap<>();
 

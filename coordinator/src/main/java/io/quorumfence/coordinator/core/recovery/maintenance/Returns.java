@@ -175,6 +175,9 @@ public final class Returns {
             case FAILURE -> moves.returnVms() == ReturnVms.ALWAYS;
             case DECLINED -> false;
         };
+        if (pass.unassigned.contains(entry.vm()) && !pass.isMigrating(entry)) {
+            return Optional.of("its migration is being withdrawn");
+        }
         if (pass.catalog.isDrained(home.host())) {
             return Optional.of(home.host() + " is drained");
         }

@@ -45,8 +45,12 @@ final class Feeds {
 
     /** The next page. A cursor of an earlier agent process begins anew. */
     Feed since(Cursor cursor) {
-        Catalog.Page page = catalog.page(cursor.process().equals(process) ? cursor.sequence() : 0);
+        Catalog.Page page = catalog.page(position(cursor));
         return new Feed(new Cursor(process, page.next()), page.changes());
+    }
+
+    long position(Cursor cursor) {
+        return cursor.process().equals(process) ? cursor.sequence() : 0;
     }
 
     boolean hasNews(Cursor cursor) {

@@ -12,6 +12,7 @@ import io.quorumfence.model.message.ActiveAlert;
 import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
@@ -64,6 +65,7 @@ public final class HostRecovery {
     private final RecoveryCore core;
     private final Catalog catalog;
     private final Agenda agenda = new Agenda();
+    private final IntentBook intents = new IntentBook();
     private final Scans scans;
     private final Starts starts;
     private final Stopping stopping;
@@ -92,7 +94,7 @@ public final class HostRecovery {
         bootId = core.boot().bootId();
         catalog = core.catalog().entries();
         scans = new Scans(agenda, core);
-        starts = new Starts(self, agenda, core, scans);
+        starts = new Starts(self, agenda, core, scans, intents);
         stopping = new Stopping(agenda, core);
         feeds = new Feeds(process, agenda, core, core.peers());
         health = new HealthLooks(agenda, core);
@@ -313,8 +315,17 @@ public final class HostRecovery {
         order(InventoryCalls.DISCARD, RecoveryCalls.Run.class, core.inquiries()::discard);
         order(InventoryCalls.INQUIRE, InventoryCalls.Inquiry.class, inquiry -> {
             scans.soon();
-            return core.inquiries().ask(inquiry, agenda.nowNs);
+            boolean isWanted =
+                    inquiry.receive() == null || intents.allows(inquiry.vm(), inquiry.receive(), agenda.nowNs);
+            return core.inquiries()
+                    .ask(
+                            isWanted ? inquiry : new InventoryCalls.Inquiry(inquiry.id(), inquiry.vm(), null),
+                            agenda.nowNs);
         });
+        accept(
+                IntentBook.SHARE,
+                IntentBook.Shared.class,
+                shared -> shared.intents().forEach(intent -> intents.merge(intent, catalog::advance, agenda.nowNs)));
         accept(RecoveryCalls.EDIT, RecoveryCalls.Edit.class, edit -> core.edit(edit, agenda.cell()));
         accept(
                 RecoveryCalls.PROCEED,
@@ -385,14 +396,19 @@ public final class HostRecovery {
                 Agenda.YEARS,
                 () -> agenda.await(() -> feeds.hasNews(poll.cursor()), Agenda.SECOND, () -> {
                     RecoveryCalls.Feed feed = feeds.since(poll.cursor());
+                    intents.expire(agenda.nowNs);
+                    // Taken together with the feed, so that each start shows in one of the two.
+                    var shared = new IntentBook.Shared(
+                            intents.since(feeds.position(poll.cursor()), agenda.nowNs), core.starting());
                     agenda.issue(
                             new HostCommand.Assess(core.surveyed()),
-                            found -> agenda.reply(caller, report(feed, found)),
+                            found -> agenda.reply(caller, report(feed, shared, found)),
                             agenda.failing(caller));
                 }));
     }
 
-    private RecoveryCalls.Report report(RecoveryCalls.Feed feed, HostCommand.Assessment found) {
+    private RecoveryCalls.Report report(
+            RecoveryCalls.Feed feed, IntentBook.Shared shared, HostCommand.Assessment found) {
         core.mover().surveyed(found.estimates().links(), found.estimates().sizes());
         // An older coordinator takes the first page for the whole catalog.
         String trouble = feed.changes().isPartial() ? "is still sending its catalog" : scans.trouble();
@@ -412,6 +428,7 @@ public final class HostRecovery {
                                 .map(survey::with)
                                 .orElse(survey)),
                 Capability.announced(),
-                core.cellShutdown().progress(agenda.nowNs));
+                core.cellShutdown().progress(agenda.nowNs),
+                feed.changes().isPartial() ? null : shared);
     }
 }

@@ -6,9 +6,11 @@ import io.quorumfence.agent.recovery.core.StartStep;
 import io.quorumfence.agent.recovery.core.VmStarter;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.RecoveryCalls.Start;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +33,11 @@ final class Starts {
     private final RecoveryCore core;
     private final VmStarter starter;
     private final Scans scans;
+    private final IntentBook intents;
     private final EarlyChecks<Check> early;
 
-    Starts(HostId self, Agenda agenda, RecoveryCore core, Scans scans) {
+    Starts(HostId self, Agenda agenda, RecoveryCore core, Scans scans, IntentBook intents) {
+        this.intents = intents;
         this.self = self;
         this.agenda = agenda;
         this.core = core;
@@ -48,7 +52,9 @@ final class Starts {
 
     Receipt order(Start order) {
         boolean wasUnderWay = starter.isUnderWay(order);
-        Receipt receipt = starter.order(order, agenda.cell());
+        Receipt receipt = intents.objection(order, agenda.nowNs)
+                .map(why -> new Receipt(false, why))
+                .orElseGet(() -> starter.order(order, agenda.cell()));
         if (receipt.accepted() && !wasUnderWay) {
             agenda.issue(
                     new HostCommand.Connect(),
@@ -102,6 +108,10 @@ final class Starts {
 
     private StartStep checked(Start order, Check check) {
         String silence = "the VM's storage did not answer on " + self + " within " + CHECK_S + " s";
+        Optional<String> objection = intents.objection(order, agenda.nowNs);
+        if (objection.isPresent()) {
+            return starter.refused(order, objection.get(), agenda.nowNs);
+        }
         return check.found == null
                 ? starter.refused(order, Objects.requireNonNullElse(check.failure, silence), agenda.nowNs)
                 : starter.checked(order, check.found.sights(), check.found.overlay(), agenda.nowNs);

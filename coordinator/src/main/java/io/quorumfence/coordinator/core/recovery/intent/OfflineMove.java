@@ -1,4 +1,4 @@
-package io.quorumfence.coordinator.core.recovery;
+package io.quorumfence.coordinator.core.recovery.intent;
 
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.coordinator.core.recovery.placement.AllowedHosts;
@@ -11,55 +11,75 @@ import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmIntent.Goal;
+import io.quorumfence.model.recovery.VmIntent.Target;
+import io.quorumfence.model.recovery.VmIntent.Wish;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Moves the definition of a stopped VM. The destination takes it from its catalog, so the source may be dead. */
-final class OfflineMove {
-    private static final long DEADLINE_NS = TimeUnit.MINUTES.toNanos(1);
+final class OfflineMove implements Pursuit {
+    private static final String NOT_STOPPED = "it runs or awaits its restart, so its definition cannot move by itself";
 
-    private record Order(HostId destination, InventoryCalls.Source source) {}
-
-    final VmRequest request;
+    private final Request request;
+    private final Inquiry inquiry;
     private final VmId vm;
-    private Optional<Order> order = Optional.empty();
 
-    OfflineMove(VmRequest request) {
+    OfflineMove(Request request) {
         this.request = request;
-        vm = request.wish.vm();
+        inquiry = request.inquiry;
+        vm = request.vm;
     }
 
-    Optional<InventoryCalls.Source> orderFor(HostId host) {
-        return order.filter(one -> one.destination.equals(host)).map(Order::source);
-    }
-
-    void step(Pass pass) {
-        if (pass.nowNs - request.askedNs > DEADLINE_NS) {
-            request.end(request.failure("it has not moved within a minute: " + request.progress));
-        } else if (!pass.catalog.isStopped(vm)) {
-            // The catalog may not show yet that virsh has just stopped it.
-            String why = "it runs or awaits its restart, so its definition cannot move by itself";
-            if (order.isPresent() || request.staysBlocked(why, pass.nowNs)) {
-                request.end(request.failure(why));
-            }
-        } else if (order.isPresent()) {
-            follow(pass, order.get());
-        } else if (request.isAnswered(pass)) {
-            request.doubt(pass)
-                    .or(() -> choose(pass, request.copy(pass.catalog).orElseThrow())
-                            .map(request::failure))
-                    .filter(failure -> request.staysBlocked(failure.detail(), pass.nowNs))
-                    .ifPresent(request::end);
+    @Override
+    public void admit(Pass pass) {
+        if (!pass.catalog.isStopped(vm)) {
+            request.block(NOT_STOPPED, pass.nowNs);
+        } else if (inquiry.isChecked(pass) && !inquiry.isInDoubt(pass)) {
+            choose(pass, inquiry.copy(pass.catalog).orElseThrow()).ifPresent(why -> request.block(why, pass.nowNs));
         }
     }
 
-    private void follow(Pass pass, Order sent) {
-        request.refusal().map(request::failure).ifPresent(request::end);
-        InventoryCalls.Answer answer = request.answers.get(sent.destination);
-        if (answer == null || !answer.received()) {
+    @Override
+    public void pursue(Pass pass) {
+        if (request.isOvertaken(pass)) {
+            request.withdraw(NOT_STOPPED, pass.nowNs);
+            return;
+        }
+        inquiry.refusal().ifPresent(why -> request.withdraw(why, pass.nowNs));
+        inquiry.copy(pass.catalog).filter(any -> request.isAccepted()).ifPresent(inquiry::deliver);
+        inquiry.send(pass);
+    }
+
+    @Override
+    public boolean settle(Pass pass) {
+        return request.hasTakenEffect(pass.nowNs) && !hasArrived(pass);
+    }
+
+    @Override
+    public String overdue(Pass pass) {
+        return "it has not moved within a minute: " + destination() + " has not confirmed the definition; see qf vms";
+    }
+
+    private HostId destination() {
+        return Objects.requireNonNull(request.intent().wish().host());
+    }
+
+    /** The destination forgets its answer while no coordinator asks. */
+    private boolean hasArrived(Pass pass) {
+        InventoryCalls.Answer answer = inquiry.answers.get(destination());
+        return (answer != null && answer.received())
+                || (inquiry.copy(pass.catalog).isEmpty()
+                        && pass.catalog.latestCopies(vm).stream()
+                                .anyMatch(copy -> copy.host().equals(destination())));
+    }
+
+    @Override
+    public void check(Pass pass) {
+        if (!hasArrived(pass)) {
             return;
         }
         StoredVm stored = pass.catalog.stored(vm);
@@ -71,12 +91,13 @@ final class OfflineMove {
                 .toList();
         String left =
                 holders.isEmpty() ? "" : "the old definition is still to be removed from " + Phrases.some(holders);
-        if (holders.stream().noneMatch(pass.reports::containsKey) || request.staysBlocked(left, pass.nowNs)) {
-            request.succeed(sent.destination, left);
+        if (holders.stream().noneMatch(pass.reports::containsKey)
+                || request.staysBlocked(left, Request.SETTLE_NS, pass.nowNs)) {
+            request.succeed(destination(), left, pass.nowNs);
         }
     }
 
-    /** Makes the order, or returns why not. */
+    /** Accepts the request with a source and a destination, so that all coordinators use the same, or returns why not. */
     private Optional<String> choose(Pass pass, StoredVm.Copy copy) {
         if (pass.facts.isListed(vm)) {
             return Optional.of("it is just starting or ending");
@@ -84,8 +105,7 @@ final class OfflineMove {
         if (pass.facts.ignored().contains(vm)) {
             return Optional.of("its class is ignore; use virsh migrate --offline");
         }
-        List<HostId> candidates = request.wish
-                .host()
+        List<HostId> candidates = Optional.ofNullable(request.asked.host())
                 .map(List::of)
                 .orElseGet(() -> pass.facts.hosts().keySet().stream()
                         .filter(host -> !host.equals(copy.host())
@@ -102,15 +122,17 @@ final class OfflineMove {
         Demand start =
                 Demand.start(StoredVm.entry(vm, copy, VmEntry.State.STOPPED)).onlyTo(able::contains);
         HostId destination = pass.placer.choose(List.of(start)).getOrDefault(vm, able.get(0));
-        order = Optional.of(new Order(destination, request.source(copy)));
-        request.inquireNs = pass.nowNs;
+        request.accept(
+                new Wish(Goal.MOVE, destination, copy.host(), false),
+                new Target(pass.catalog.lastRun(vm), false, List.of()),
+                pass.nowNs);
         request.advances(destination + " has not confirmed the definition; see qf vms");
         return Optional.empty();
     }
 
     private Optional<String> objection(Pass pass, StoredVm.Copy copy, HostId host) {
         if (host.equals(copy.host()) && pass.reports.containsKey(host)) {
-            return request.unprepared(pass, host, copy);
+            return inquiry.unprepared(pass, host, copy);
         }
         VmEntry entry = StoredVm.entry(vm, copy, VmEntry.State.STOPPED);
         VmPolicy policy = pass.catalog.policy(entry);
@@ -119,7 +141,7 @@ final class OfflineMove {
                 .unavailable(host)
                 .or(() -> entry.tie(policy).map(why -> "cannot take it from " + copy.host() + ": " + why))
                 .or(() -> AllowedHosts.RULE.objection(pass.placer.cell.subject(entry), host, pass.placer.cell))
-                .or(() -> request.unprepared(pass, host, copy))
+                .or(() -> inquiry.unprepared(pass, host, copy))
                 .or(() -> pass.placer.report(host).objection(entry, VmFailure.Kind.START, isNamed))
                 .or(() -> pass.placer.report(host).obstacle(entry));
     }

@@ -1,0 +1,84 @@
+package io.quorumfence.coordinator.cli;
+
+import io.quorumfence.coordinator.view.IntentState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The one loop in which commands wait for what they have asked for. Blocks. */
+final class Wait {
+    /** A host that has just booted needs some seconds to check the VMs' disks. */
+    static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    private static final long LOOK_MS = 500;
+
+    /**
+     * What one look has found.
+     *
+     * @param exit {@link Exit#PENDING} while the work goes on
+     */
+    record Look<T>(T value, int exit, List<String> progress) {
+        Look(T value, boolean isDone, boolean isStuck, List<String> progress) {
+            this(value, isDone ? Exit.OK : isStuck ? Exit.REFUSED : Exit.PENDING, progress);
+        }
+    }
+
+    private final Qf qf;
+    private final long begunNs = System.nanoTime();
+    private final long limitNs;
+
+    /** The limit counts from now, for all waits together. */
+    Wait(Qf qf, long limitNs) {
+        this.qf = qf;
+        this.limitNs = limitNs;
+    }
+
+    /** Looks until the work is done, has been stuck for the time of {@code patience}, or the limit is over. */
+    <T> Look<T> until(Duration patience, Supplier<Look<T>> look) throws InterruptedException {
+        ProgressPace progress = new ProgressPace();
+        for (long movedNs = System.nanoTime(); ; Thread.sleep(LOOK_MS)) {
+            Look<T> now = look.get();
+            long nowNs = System.nanoTime();
+            if (now.exit == Exit.PENDING) {
+                movedNs = nowNs;
+            } else if (now.exit == Exit.OK || nowNs - movedNs >= patience.toNanos()) {
+                return now;
+            }
+            if (nowNs - begunNs >= limitNs) {
+                return new Look<>(now.value, Exit.PENDING, now.progress);
+            }
+            progress.show(qf, now.progress);
+        }
+    }
+
+    /**
+     * Waits for the outcome of the intent that the answer names, at any coordinator.
+     *
+     * @param older stands in while the coordinator does not have the intent
+     */
+    Look<IntentState> forIntent(CoordinatorClient.Answer accepted, @Nullable String cell, OlderCoordinator older)
+            throws InterruptedException {
+        return until(Duration.ZERO, () -> {
+            IntentState now = Optional.ofNullable(accepted.intent())
+                    .map(id -> qf.client().look("/v1/intents/" + Text.encoded(id) + Text.inCell(cell)))
+                    .filter(answer -> answer.status() == 200)
+                    .map(answer -> Received.of(answer.body(), IntentState.class).value())
+                    .orElseGet(() -> older.infer(qf, cell));
+            List<String> progress = now.state().equals("open")
+                            && Set.of("migrate", "balance").contains(now.goal())
+                    ? MigrationLines.among(
+                            MoveWait.look(qf, cell),
+                            vm -> vm.vm().equals(now.vm()) || now.partners().contains(vm.name()))
+                    : List.of();
+            boolean isTold = !progress.isEmpty() || now.detail().isEmpty();
+            return new Look<>(
+                    now,
+                    now.state().equals("done"),
+                    now.state().equals("failed"),
+                    isTold ? progress : List.of(now.detail()));
+        });
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorumfence.coordinator.core.recovery.intent;
+
+import io.quorumfence.coordinator.core.recovery.MoveEdits;
+import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
+import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.core.recovery.forecast.Balancer;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
+import io.quorumfence.coordinator.core.recovery.maintenance.Aborts;
+import io.quorumfence.coordinator.core.recovery.maintenance.RequestedMove;
+import io.quorumfence.coordinator.core.recovery.maintenance.Returns;
+import io.quorumfence.model.Capability;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.recovery.IntentBook;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmIntent.Goal;
+import io.quorumfence.model.recovery.VmIntent.Target;
+import io.quorumfence.model.recovery.VmIntent.Wish;
+import io.quorumfence.model.recovery.VmOrigin;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Takes a running VM and its keep-together group to another host. The catalog gets that host as their only home, which
+ * agents and coordinators of every release understand, and loses it again when the intent fails.
+ */
+final class RequestedMigration implements Pursuit {
+    /** A host that has just booted needs some seconds to check the VMs' disks. */
+    private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(15);
+
+    private final Request request;
+    private final IntentBook book;
+    private final Returns returns;
+    private final List<HostId> inService;
+
+    private Optional<RecoveryCalls.Edit> assignment = Optional.empty();
+
+    /** @param inService the hosts of a balance's plan */
+    RequestedMigration(Request request, IntentBook book, Returns returns, List<HostId> inService) {
+        this.request = request;
+        this.book = book;
+        this.returns = returns;
+        this.inService = inService;
+    }
+
+    @Override
+    public void admit(Pass pass) {
+        boolean balances = request.asked.goal() == Goal.BALANCE;
+        VmEntry entry = pass.catalog.vm(request.vm).orElse(null);
+        if (entry == null || entry.state() == VmEntry.State.STOPPED) {
+            request.withdraw(
+                    balances ? "it does not run" : "it does not run, and no agent has published its definition",
+                    pass.nowNs);
+            return;
+        }
+        Optional<HostId> wanted = Optional.ofNullable(request.asked.host());
+        List<VmOutlook> plan = balances
+                ? Balancer.next(pass, List.copyOf(pass.outlooks()), entry, wanted.orElseThrow(), inService)
+                : RequestedMove.plan(pass, entry, wanted);
+        HostId destination = plan.get(0).destination();
+        if (destination == null) {
+            request.withdraw(plan.get(0).detail(), pass.nowNs);
+        } else if (pass.reports.keySet().stream().noneMatch(host -> pass.supports(host, Capability.VM_ORIGINS))) {
+            request.withdraw(
+                    ApiRefusal.NO_AGENTS.code(),
+                    "it needs an agent of this release, and none answers; upgrade one",
+                    pass.nowNs);
+        } else {
+            request.accept(
+                    new Wish(request.asked.goal(), destination, entry.at().host(), false),
+                    new Target(
+                            entry.run(),
+                            true,
+                            plan.stream().skip(1).map(VmOutlook::vm).toList()),
+                    pass.nowNs);
+            assignment = Optional.of(edit(pass, plan));
+            pursue(pass);
+        }
+    }
+
+    /** An older {@code qf} looks for the assignment as soon as it has its answer. */
+    @Override
+    public boolean hasBegun() {
+        return assignment.isEmpty();
+    }
+
+    /** False until the catalog shows the assignment that this coordinator has sent. */
+    private boolean isAssigned(Pass pass) {
+        assignment = assignment.filter(edit -> Objects.requireNonNull(edit.origins()).stream()
+                .anyMatch(origin -> pass.catalog
+                        .vm(origin.vm())
+                        .filter(entry -> pass.catalog.origin(entry).revision() < origin.revision())
+                        .isPresent()));
+        return assignment.isEmpty();
+    }
+
+    @Override
+    public void check(Pass pass) {
+        boolean hasArrived = pass.catalog
+                .vm(request.vm)
+                .filter(entry -> pass.runs(entry) && entry.at().host().equals(destination()))
+                .isPresent();
+        if (hasArrived && isAssigned(pass) && group(pass).noneMatch(entry -> isDue(pass, entry))) {
+            request.succeed(destination(), "", pass.nowNs);
+        }
+    }
+
+    @Override
+    public void pursue(Pass pass) {
+        if (!isAssigned(pass)) {
+            request.repeat(pass, new RecoveryCommand.EditCatalog(assignment.orElseThrow()));
+            request.block("no agent confirmed the change", pass.nowNs);
+            return;
+        }
+        List<VmEntry> due = group(pass).filter(entry -> isDue(pass, entry)).toList();
+        if (due.isEmpty()
+                || due.stream()
+                        .anyMatch(entry -> pass.catalog.isStopped(entry.vm())
+                                || !pass.catalog.origin(entry).from().equals(entry.at()))) {
+            // An older source reports the end of a migration before the destination reports the VM.
+            due.forEach(entry -> pass.unassigned.add(entry.vm()));
+            request.block("it was stopped or moved elsewhere meanwhile", pass.nowNs);
+            return;
+        }
+        returns.outlooks().stream()
+                .filter(vm -> vm.home().equals(destination())
+                        && due.stream()
+                                .anyMatch(entry -> entry.vm().equals(vm.entry().vm())))
+                .min(Comparator.comparing(ReturnOutlook::state))
+                .ifPresent(vm -> follow(pass, vm));
+    }
+
+    private void follow(Pass pass, ReturnOutlook vm) {
+        VmEntry entry = vm.entry();
+        String why = (entry.vm().equals(request.vm) ? "it" : entry.profile().name()) + " stays on "
+                + entry.at().host() + ": " + vm.detail();
+        if (vm.state() == ReturnOutlook.State.RETURNING) {
+            request.advances(vm.detail());
+        } else if (request.staysBlocked(
+                why, Aborts.latest(entry).isPresent() ? Request.EFFECT_NS : BLOCKED_NS, pass.nowNs)) {
+            request.withdraw(why, pass.nowNs);
+        }
+    }
+
+    /** An assignment that stood on would move the VM when nobody expects it. */
+    @Override
+    public boolean settle(Pass pass) {
+        List<VmEntry> due = group(pass)
+                .filter(entry -> isDue(pass, entry)
+                        && book.inForce(entry.vm(), pass.nowNs)
+                                .filter(later -> later.goal().migrates())
+                                .isEmpty())
+                .toList();
+        due.forEach(entry -> pass.unassigned.add(entry.vm()));
+        if (group(pass).anyMatch(entry -> destination().equals(pass.migrations.get(entry.vm())))) {
+            return false;
+        }
+        if (!due.isEmpty()) {
+            List<VmOutlook> stay = due.stream()
+                    .map(entry -> Outlooks.migrating(entry, entry.at().host()))
+                    .toList();
+            request.repeat(pass, new RecoveryCommand.EditCatalog(edit(pass, stay)));
+        }
+        return due.isEmpty();
+    }
+
+    private RecoveryCalls.Edit edit(Pass pass, List<VmOutlook> plan) {
+        return request.asked.goal() == Goal.BALANCE
+                ? MoveEdits.balance(pass.catalog, plan)
+                : MoveEdits.assign(pass.catalog, plan);
+    }
+
+    @Override
+    public String overdue(Pass pass) {
+        return "it has not migrated within 12 hours: " + request.progress();
+    }
+
+    private boolean isDue(Pass pass, VmEntry entry) {
+        VmOrigin origin = pass.catalog.origin(entry);
+        return origin.hasAssignedHome()
+                && origin.awayFrom(entry).stream().anyMatch(home -> home.host().equals(destination()));
+    }
+
+    private Stream<VmEntry> group(Pass pass) {
+        return Stream.concat(Stream.of(request.vm), request.intent().target().partners().stream())
+                .flatMap(vm -> pass.catalog.vm(vm).stream());
+    }
+
+    private HostId destination() {
+        return Objects.requireNonNull(request.intent().wish().host());
+    }
+}

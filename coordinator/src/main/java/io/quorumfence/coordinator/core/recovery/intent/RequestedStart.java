@@ -1,0 +1,256 @@
+package io.quorumfence.coordinator.core.recovery.intent;
+
+import io.quorumfence.coordinator.core.Reason;
+import io.quorumfence.coordinator.core.recovery.CellFacts;
+import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Decision;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
+import io.quorumfence.coordinator.core.recovery.placement.Demand;
+import io.quorumfence.coordinator.core.recovery.placement.Placer;
+import io.quorumfence.model.Capability;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.recovery.DiskUsers;
+import io.quorumfence.model.recovery.IntentBook;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StoredVm;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmFailure.Kind;
+import io.quorumfence.model.recovery.VmIntent.Result;
+import io.quorumfence.model.recovery.VmIntent.Stage;
+import io.quorumfence.model.recovery.VmIntent.Target;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** Offers the planner a VM that an operator wants started, until it runs or cannot. */
+final class RequestedStart implements Pursuit {
+    private static final int REFUSALS_MAX = 3;
+
+    private final Request request;
+    private final Inquiry inquiry;
+    private final IntentBook book;
+    private final VmId vm;
+    private Optional<StoredVm.Copy> copy = Optional.empty();
+    private boolean isChecked;
+
+    RequestedStart(Request request, IntentBook book) {
+        this.request = request;
+        this.book = book;
+        inquiry = request.inquiry;
+        vm = request.vm;
+    }
+
+    @Override
+    public void admit(Pass pass) {
+        // The start of a VM that runs replaces no other intent.
+        check(pass);
+        if (!request.intent().hasEnded()) {
+            boolean wasRunning = runsOn(pass).isPresent() && !isStopping(pass);
+            request.accept(request.asked, new Target(pass.catalog.lastRun(vm), wasRunning, List.of()), pass.nowNs);
+            if (pass.catalog.vm(vm).filter(pass.facts::isDown).isPresent()) {
+                // If no agent takes the retry, the request fails with the VM's earlier failures.
+                pass.commands.add(
+                        new RecoveryCommand.EditCatalog(new RecoveryCalls.Edit(List.of(), List.of(), List.of(vm))));
+            }
+        }
+    }
+
+    /** The catalog may lag behind a stop or a host's failure, so the host has to confirm an earlier run. */
+    @Override
+    public void check(Pass pass) {
+        HostId host = runsOn(pass).orElse(null);
+        boolean isNew = request.isOvertaken(pass);
+        if (host == null || !pass.facts.isListed(vm) || (!isNew && (isStopping(pass) || !hasConfirmed(pass, host)))) {
+            return;
+        }
+        if (request.asked.allows(host)) {
+            request.succeed(host, isNew ? "" : "it was already running", pass.nowNs);
+        } else {
+            request.withdraw("it already runs on " + host + "; qf vm migrate moves it", pass.nowNs);
+        }
+    }
+
+    private boolean hasConfirmed(Pass pass, HostId host) {
+        return (request.isDraft() || request.hasTakenEffect(pass.nowNs))
+                && pass.reports.containsKey(host)
+                && (inquiry.answers.containsKey(host) || !pass.supports(host, Capability.INVENTORY));
+    }
+
+    private Optional<HostId> runsOn(Pass pass) {
+        return pass.catalog
+                .vm(vm)
+                .filter(entry -> entry.state() == VmEntry.State.RUNNING && !pass.facts.mayBeDown(entry))
+                .map(entry -> entry.at().host());
+    }
+
+    /** A guest that has been asked to shut down cannot be told otherwise. */
+    private boolean isStopping(Pass pass) {
+        return pass.catalog
+                .vm(vm)
+                .filter(entry -> pass.isStoppedByOperator(entry) || book.stops(vm, entry.run(), pass.nowNs))
+                .isPresent();
+    }
+
+    @Override
+    public void pursue(Pass pass) {
+        inquiry.send(pass);
+        Optional<HostId> host = runsOn(pass);
+        if (pass.facts.ignored().contains(vm)) {
+            request.withdraw("its class is ignore, so it gets no permit; use virsh start", pass.nowNs);
+        } else if (host.isPresent()) {
+            request.advances(
+                    isStopping(pass)
+                            ? "its guest is still being shut down"
+                            : "it runs on " + host.get() + " by the catalog, and that host has not confirmed it");
+        } else if (request.isOvertaken(pass)
+                || (request.intent().target().wasRunning() && pass.catalog.isStopped(vm))) {
+            request.block("it has started and ended again, or has changed; see qf explain vm", pass.nowNs);
+        } else if (pass.facts.isListed(vm)) {
+            request.advances("a host lists it, and has not reported it running");
+        } else if (isChecked || inquiry.isChecked(pass)) {
+            isChecked = true;
+            offer(pass);
+        }
+    }
+
+    private void offer(Pass pass) {
+        copy = inquiry.copy(pass.catalog);
+        if (pass.catalog.isStopped(vm) && inquiry.isInDoubt(pass)) {
+            return;
+        }
+        VmEntry entry = copy.map(one -> asEntry(pass, one))
+                .or(() -> pass.catalog.vm(vm))
+                .orElseThrow();
+        Optional<String> refusal = inquiry.refusal();
+        if (refusal.isPresent()) {
+            request.withdraw(
+                    refusal.get() + ". A start would ruin that image. If you do not need it, add --force", pass.nowNs);
+        } else if (pass.requested.values().stream()
+                .anyMatch(
+                        other -> DiskUsers.clashesBetween(entry, other.demand().entry())
+                                .findAny()
+                                .isPresent())) {
+            request.advances("a VM with one of its disks starts first");
+        } else {
+            pass.placer.cell.include(entry);
+            pass.requested.put(vm, new Decision.Start(restrict(pass, entry), copy.map(inquiry::source)));
+        }
+    }
+
+    /** Takes what has come of the offer in this pass. */
+    void conclude(Pass pass, VmEntry entry, VmOutlook outlook) {
+        int refusals = entry.failures().stream()
+                .filter(one -> one.kind() == Kind.REFUSED || one.kind() == Kind.IMAGE_LOCK)
+                .mapToInt(VmFailure::count)
+                .sum();
+        HostId last = entry.at().host();
+        if (refusals >= REFUSALS_MAX && copy.isPresent()) {
+            VmFailure failure = entry.lastFailure().orElseThrow();
+            request.withdraw(failure.reason() + " (failed on " + failure.host() + ")", pass.nowNs);
+        } else if (outlook.code().equals(Reason.HOST_ALIVE.code())
+                && !pass.facts.host(last).answers()) {
+            request.withdraw(
+                    "its last host, " + last
+                            + ", is up, but its agent does not answer and so cannot say that the VM is off. Start that agent, or fence the host with qf host fence "
+                            + last,
+                    pass.nowNs);
+        } else if (outlook.phase() == VmOutlook.Phase.WAITING || outlook.phase() == VmOutlook.Phase.STARTING) {
+            request.advances(outlook.detail().isEmpty() ? "it waits for its permit" : outlook.detail());
+        } else if (request.staysBlocked(whyNot(pass, entry, outlook), Request.SETTLE_NS, pass.nowNs)
+                && !isBeingChecked(pass)) {
+            request.withdraw(request.progress(), pass.nowNs);
+        }
+    }
+
+    @Override
+    public boolean settle(Pass pass) {
+        Optional<HostId> host = request.mayStart(pass, false);
+        if (host.isPresent()
+                && !pass.reports.containsKey(host.get())
+                && request.leftMs(pass.nowNs) < 0
+                && request.hasTakenEffect(pass.nowNs)) {
+            String why = "the agent of " + host.get() + " got the order and no longer answers, so the VM may run there";
+            request.change(
+                    request.intent().with(new Result(Stage.FAILED, null, request.failureCode(), why)), pass.nowNs);
+        }
+        // The host's status shows a new run a moment after its report does.
+        return host.isEmpty() && (runsOn(pass).isEmpty() || request.hasTakenEffect(pass.nowNs));
+    }
+
+    @Override
+    public String overdue(Pass pass) {
+        return "it has not started within 3 minutes: " + request.progress();
+    }
+
+    /** The gate must know the VM's last host. Any member can say that a VM of a removed host is not with it. */
+    private VmEntry asEntry(Pass pass, StoredVm.Copy source) {
+        boolean isMember = pass.facts.hosts().containsKey(source.host())
+                && !pass.facts.removed().contains(source.host());
+        HostId last = isMember
+                ? source.host()
+                : pass.facts.having(CellFacts.Health.FIT).stream().findFirst().orElse(source.host());
+        VmEntry stored = StoredVm.entry(vm, source, VmEntry.State.LOST);
+        UUID boot = Objects.requireNonNullElse(
+                pass.facts.host(last).bootId(), stored.at().bootId());
+        return new VmEntry(
+                vm,
+                stored.run(),
+                stored.edit(),
+                new VmEntry.Location(last, boot, 0),
+                stored.state(),
+                stored.profile(),
+                0,
+                inquiry.answers.values().stream()
+                        .flatMap(answer -> answer.failures().stream())
+                        .toList(),
+                stored.machine());
+    }
+
+    /** A stopped VM exceeds the commit limit only on the host where it last ran, and only if it fits nowhere else. */
+    private Demand restrict(Pass pass, VmEntry entry) {
+        Placer placer = pass.placer;
+        Function<HostId, Optional<String>> objection = host -> request.asked.allows(host)
+                ? copy.flatMap(one -> inquiry.unprepared(pass, host, one))
+                : Optional.of("is not the host that the operator has named");
+        placer.restrict(vm, objection);
+        boolean mayOvercommit = copy.isEmpty()
+                || (pass.catalog
+                                .vm(vm)
+                                .filter(last ->
+                                        last.at().host().equals(entry.at().host()))
+                                .isPresent()
+                        && placer.available().stream()
+                                .allMatch(host -> placer.objection(entry, Kind.START, host, false)
+                                        .isPresent()));
+        if (!mayOvercommit) {
+            placer.restrict(
+                    vm,
+                    host -> objection
+                            .apply(host)
+                            .or(() -> placer.cell.memory(host).shortage(placer.cell.need(entry, Kind.START), false)));
+        }
+        return mayOvercommit ? Demand.start(entry) : Demand.start(entry).withinCommitLimit();
+    }
+
+    private String whyNot(Pass pass, VmEntry entry, VmOutlook outlook) {
+        boolean isTied = entry.tie(pass.catalog.policy(entry)).isPresent();
+        return Optional.ofNullable(request.asked.host())
+                .filter(host -> RecoveryRefusal.NO_HOST.is(outlook.code()) && (!isTied || host.equals(entry.home())))
+                .flatMap(host -> pass.placer.objection(entry, Kind.START, host).map(why -> host + " " + why))
+                .orElse(outlook.detail());
+    }
+
+    /** The checksum of a large backing file takes a while. */
+    private boolean isBeingChecked(Pass pass) {
+        return pass.placer.available().stream()
+                .filter(host -> request.asked.allows(host) && pass.supports(host, Capability.INVENTORY))
+                .anyMatch(host ->
+                        copy.filter(one -> !inquiry.hasChecked(pass, host, one)).isPresent());
+    }
+}
