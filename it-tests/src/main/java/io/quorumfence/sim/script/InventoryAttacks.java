@@ -39,7 +39,7 @@ final class InventoryAttacks {
                 attack("stopped-vm-differs", "two hosts define it differently", InventoryAttacks::differs),
                 attack("stopped-vm-start-fails", "libvirt recovers afterwards", InventoryAttacks::startFails),
                 attack("stopped-vm-destination-dies", "it holds the permit", InventoryAttacks::destinationDies),
-                attack("stopped-vm-coordinator-dies", "its order is under way", InventoryAttacks::coordinatorDies),
+                attack("stopped-vm-coordinator-dies", "another one completes the start", InventoryAttacks::coordinatorDies),
                 attack("stopped-vm-move-breaks", "the destination dies", InventoryAttacks::moveBreaks),
                 attack("stopped-vm-started-twice", "two coordinators name two hosts", InventoryAttacks::twice),
                 attack("stopped-vm-ran-unheard", "only a heartbeat tells of it", InventoryAttacks::ranUnheard));
@@ -166,7 +166,7 @@ final class InventoryAttacks {
         orderSlowStart(cell);
         cell.coordinator.kill();
         SimPlanner next = cell.recovery.startCoordinator();
-        cell.mustHaveStarted(0, BOOT_MS);
+        cell.mustHaveStarted(1, BOOT_MS);
         mustEnd(cell, next.ask(wish(cell, VM, true, ANY, ANY)), "");
     }
 

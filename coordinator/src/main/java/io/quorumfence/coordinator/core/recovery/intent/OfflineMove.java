@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.recovery.intent;
 
+import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.coordinator.core.recovery.placement.AllowedHosts;
 import io.quorumfence.coordinator.core.recovery.placement.Demand;
@@ -48,6 +49,9 @@ final class OfflineMove implements Pursuit {
         if (request.isOvertaken(pass)) {
             request.withdraw(NOT_STOPPED, pass.nowNs);
             return;
+        }
+        if (pass.facts.host(destination()).health() == CellFacts.Health.GONE) {
+            request.withdraw(destination() + " has failed before it confirmed the definition; see qf vms", pass.nowNs);
         }
         inquiry.refusal().ifPresent(why -> request.withdraw(why, pass.nowNs));
         inquiry.copy(pass.catalog).filter(any -> request.isAccepted()).ifPresent(inquiry::deliver);
