@@ -18,6 +18,7 @@ import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.HostReports;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.IncidentSummary;
+import io.quorumfence.coordinator.view.IntentState;
 import io.quorumfence.coordinator.view.Liveness;
 import io.quorumfence.coordinator.view.Notifications;
 import io.quorumfence.coordinator.view.Peer;
@@ -77,6 +78,7 @@ class ContractTest {
             Map.entry("retryVm", Receipts.VmWithPolicy.class),
             Map.entry("forgetVm", Receipts.VmWithPolicy.class),
             Map.entry("startVm", PlannedVm.class),
+            Map.entry("getIntent", IntentState.class),
             Map.entry("shutDownVm", Stopping.VmStop.class),
             Map.entry("stopVm", Stopping.VmStop.class),
             Map.entry("showCellShutdown", Stopping.CellStop.class),

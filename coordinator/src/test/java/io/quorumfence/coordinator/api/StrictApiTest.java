@@ -224,7 +224,7 @@ class StrictApiTest {
             if (contract.get("paths").get(path).has("get")
                     && !List.of("/", "/assets/{file}", "/v1/live").contains(path)) {
                 String real = path.replace("{id}", "r1").replace("{host}", "h1").replace("{vm}", VM);
-                if (List.of("/v1/plan", "/v1/balance", "/v1/shutdown", "/v1/vms/{vm}/policy")
+                if (List.of("/v1/plan", "/v1/balance", "/v1/shutdown", "/v1/vms/{vm}/policy", "/v1/intents/{id}")
                         .contains(path)) {
                     assertThat(rig.get(real).body()).contains("recovery-off");
                 } else {

@@ -18,6 +18,8 @@ import io.quorumfence.testkit.Extended;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -404,5 +406,56 @@ class RecoveryCommandsTest {
         assertThat(run("vm", "migrate", "web", "h1")).as(qf.err).isZero();
         assertThat(qf.out).contains("STAYS");
         assertThat(get("/v1/recovery")).contains("\"away\":[]");
+    }
+
+    @Test
+    void aBlockedMigrationIsWithdrawnWithoutItsCommand() {
+        start();
+        VmId vm = running("web", List.of());
+        awaitOutput("web", "recovery");
+        String intent = "/v1/intents/"
+                + post("/v1/vms/web/migrate", "{\"host\": \"h2\", \"by\": \"ops\", \"why\": \"a\\nb\"}")
+                        .headers()
+                        .firstValue("Quorumfence-Intent")
+                        .orElseThrow();
+        assertThat(get(intent)).contains("\"state\":\"open\"", "\"by\":\"ops\"", "\"why\":\"a b\"");
+        cell.change(vm, entry -> entry.aborted(new HostId("h2"), VmFailure.Abort.OPERATOR, "by hand"));
+        Waits.until("it fails", () -> get(intent).contains("\"state\":\"failed\""));
+        assertThat(get(intent)).contains("not-migrated", "it stays on h1");
+        assertThat(get("/v1/recovery")).contains("\"away\":[]");
+        assertThat(get("/v1/intents/none")).contains("not-found");
+    }
+
+    @Test
+    void commandsAlsoWaitAtACoordinatorThatNamesNoIntent() throws IOException {
+        start();
+        cell.migrates = true;
+        running("web", List.of());
+        held("db", Hold.OVERLAY);
+        var older =
+                com.sun.net.httpserver.HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        older.createContext("/", call -> {
+            String body = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            var answer = rig.send(
+                    cell.url(),
+                    call.getRequestMethod(),
+                    call.getRequestURI().toString(),
+                    body,
+                    body.isEmpty() ? "" : "application/json");
+            call.sendResponseHeaders(answer.statusCode(), 0);
+            call.getResponseBody().write(answer.body().getBytes(StandardCharsets.UTF_8));
+            call.close();
+        });
+        older.start();
+        try {
+            var there = Map.of(
+                    "QF_COORDINATOR", "http://127.0.0.1:" + older.getAddress().getPort());
+            assertThat(qf.run(there, "vm", "migrate", "web", "h2")).as(qf.err).isZero();
+            assertThat(qf.out).contains("MIGRATED: VM web is on h2");
+            assertThat(qf.run(there, "vm", "stop", "db")).as(qf.err).isZero();
+            assertThat(qf.run(there, "vm", "start", "db")).as(qf.out).isEqualTo(Exit.REFUSED);
+        } finally {
+            older.stop(0);
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.Vitals;
@@ -108,6 +109,19 @@ class VitalsPlanningTest {
 
         rig.latencyMs = 1;
         assertThat(rig.run(2)).singleElement().isInstanceOf(RecoveryCommand.ResetGuest.class);
+    }
+
+    @Test
+    void aPanickedGuestOnADrainedHostIsResetFirstAndNotDuringItsMigration() {
+        VmEntry vm = vm(H1, "web");
+        Vitals.Guest panicked = new Vitals.Guest(vm.vm(), vm.run(), Vitals.Ailment.PANICKED, "");
+        rig.catalog.merge(new Catalog.Changes(List.of(), List.of(), List.of(new Catalog.Drain(H1, 1, true, "", ""))));
+        report(H1, Map.of(), panicked);
+        assertThat(rig.run(4)).singleElement().isInstanceOf(RecoveryCommand.ResetGuest.class);
+        report(H1, Map.of());
+        assertThat(moves()).hasSize(1);
+        report(H1, Map.of(), panicked);
+        assertThat(rig.run(2)).isEmpty();
     }
 
     @Test

@@ -47,7 +47,7 @@ class WaitingVmRoomTest {
 
     @Test
     void keepsItsRoomWhileOnlyAHeartbeatShowsItsStart() {
-        rig.set(H3, Health.UNFIT);
+        rig.set(H3, Health.GONE);
         rig.grantDirect(important, H2);
         rig.catalog.merge(new Catalog.Sync(
                 List.of(new Catalog.Change(important.vm(), important.run() + 1, 0, H2)), List.of(), List.of()));
