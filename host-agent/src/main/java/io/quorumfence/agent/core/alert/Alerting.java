@@ -111,7 +111,7 @@ public final class Alerting {
         certificates = read.trouble();
     }
 
-    /** libvirt lists no VM while a start waits for the hook, which takes seconds on slow storage. */
+    /** libvirt lists no VM while a start waits for the hook, and seldom in time while it starts one after another. */
     public void vmsListed(boolean complete, boolean startWaiting, long nowNs) {
         if (complete || startWaiting) {
             listExpectedNs = nowNs;

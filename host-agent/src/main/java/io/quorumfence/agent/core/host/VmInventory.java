@@ -104,6 +104,11 @@ public final class VmInventory implements InventoryView {
         return false;
     }
 
+    /** Whether a VM has a process in this list that had none in the last one, unless that was cut short. */
+    public boolean showsNewProcess(LocalObservation.VmsListed listed) {
+        return scanned && listed.vms().stream().anyMatch(seen -> seen.pid() > 0 && !runs(seen.vm()));
+    }
+
     public void listed(LocalObservation.VmsListed listed) {
         lastComplete = listed.complete() ? listed.vms() : lastComplete;
         // A VM that has appeared since libvirt last answered is not described, so its last writes cannot be awaited.
