@@ -1,9 +1,18 @@
 package io.quorumfence.model;
 
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** Names one VM by its libvirt UUID. */
 public record VmId(UUID value) implements Comparable<VmId> {
+    /** A regular expression for a UUID with all its digits. It has no group. */
+    public static final String FORM = "\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
+
+    private static final Pattern WHOLE = Pattern.compile(FORM);
+
+    public static boolean isUuid(String text) {
+        return WHOLE.matcher(text).matches();
+    }
 
     /** Parses a UUID; anything else is refused by an {@link IllegalArgumentException} that quotes the text. */
     public static VmId of(String text) {

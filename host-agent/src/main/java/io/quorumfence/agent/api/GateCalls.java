@@ -248,7 +248,7 @@ final class GateCalls {
     }
 
     private static VmId vmInPath(String text) throws MalformedJson {
-        if (text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+        if (VmId.isUuid(text)) {
             return new VmId(UUID.fromString(text));
         }
         throw new MalformedJson("the VM in the path must be a UUID");

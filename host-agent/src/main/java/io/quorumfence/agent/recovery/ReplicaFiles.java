@@ -14,6 +14,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,13 +50,16 @@ final class ReplicaFiles {
 
     static void write(Path file, Record content) throws IOException {
         try {
-            // One temporary name for a directory, so that an interrupted write leaves no definition behind for good.
-            Path fresh = file.resolveSibling("entry.new");
-            DurableFiles.rename(
-                    DurableFiles.write(fresh, Json.encode(Messages.toMap(content)), DurableFiles.PRIVATE), file);
+            DurableFiles.rename(fresh(file, content), file);
         } catch (IOException e) {
             throw new IOException(file + ": " + Causes.of(e), e);
         }
+    }
+
+    /** One temporary name for a directory, so that an interrupted write leaves no definition behind for good. */
+    private static Path fresh(Path file, Record content) throws IOException {
+        return DurableFiles.write(
+                file.resolveSibling("entry.new"), Json.encode(Messages.toMap(content)), DurableFiles.PRIVATE);
     }
 
     /** As {@link HostCommand.ListCatalog} asks. */
@@ -89,15 +93,24 @@ final class ReplicaFiles {
     }
 
     static void saveCatalog(Path directory, HostCommand.SaveCatalog changes) throws IOException {
-        for (Map.Entry<String, Record> file : changes.files().entrySet()) {
-            write(directory.resolve(file.getKey()), file.getValue());
-        }
-        for (String name : changes.obsolete()) {
-            try {
-                Files.deleteIfExists(directory.resolve(name));
-            } catch (IOException e) {
-                throw new IOException(directory.resolve(name) + ": " + Causes.of(e), e);
+        try {
+            boolean isSynced = true;
+            for (Map.Entry<String, Record> one : changes.files().entrySet()) {
+                if (!isSynced && CatalogFiles.followsEarlierFiles(one.getKey())) {
+                    DurableFiles.force(directory);
+                }
+                Path file = directory.resolve(one.getKey());
+                Files.move(fresh(file, one.getValue()), file, StandardCopyOption.ATOMIC_MOVE);
+                isSynced = false;
             }
+            if (!isSynced) {
+                DurableFiles.force(directory);
+            }
+            for (String name : changes.obsolete()) {
+                Files.deleteIfExists(directory.resolve(name));
+            }
+        } catch (IOException e) {
+            throw new IOException(directory + ": " + Causes.of(e), e);
         }
     }
 }

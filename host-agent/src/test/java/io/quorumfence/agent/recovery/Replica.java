@@ -26,6 +26,7 @@ final class Replica {
 
     final Map<VmId, String> names = new HashMap<>();
     final List<String> written = new ArrayList<>();
+    int mostDeletedAtOnce;
     int failingSaves;
     long nowNs;
     private final RecoveryCore core;
@@ -88,6 +89,7 @@ final class Replica {
             return Optional.of(ReplicaFiles.loadCatalog(directory, load));
         } else if (command instanceof HostCommand.SaveCatalog save) {
             ReplicaFiles.saveCatalog(directory, save);
+            mostDeletedAtOnce = Math.max(mostDeletedAtOnce, save.obsolete().size());
             written.addAll(save.files().keySet());
             return Optional.of(HostCommand.Done.DONE);
         } else if (command instanceof HostCommand.LearnNames learn) {

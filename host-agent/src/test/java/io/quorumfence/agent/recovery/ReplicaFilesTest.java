@@ -253,7 +253,7 @@ class ReplicaFilesTest {
 
     @Test
     void loadsTheTombstonesOfAnOlderAgentWithoutWritingThemAndDeletesTheOldest() throws Exception {
-        int count = 1_200;
+        int count = 2_200;
         for (int run = 1; run <= count; run++) {
             VmId vm = new VmId(new UUID(9, run));
             VmEntry entry = VmEntry.first(vm, new VmEntry.Location(H2, new UUID(0, 2), 1), VmProfile.plain("old", 1))
@@ -277,21 +277,26 @@ class ReplicaFilesTest {
 
         next.run(core -> core.catalog().fed(H2, new Catalog().page(0).changes()));
         scanTwice(next, 4);
+        assertThat(next.mostDeletedAtOnce)
+                .as("files for whose deletion a change waits")
+                .isEqualTo(Catalog.PAGE_ROWS);
         Replica last = loaded(directory);
         assertThat(last.all().vms()).hasSize(1_000).allMatch(entry -> entry.run() > count - 1_000);
-        long forgotten = last.call(core -> core.catalog().entries().forgotten(H2));
+        long forgotten = last.call(core -> core.catalog().entries().tombstones().forgotten(H2));
         assertThat(forgotten).isEqualTo(count - 1_000);
 
         Path list = directory.resolve("kept-vms");
         Path aside = Files.move(list, directory.resolve("aside"));
-        forgotten = loaded(directory).call(core -> core.catalog().entries().forgotten(H2));
+        forgotten = loaded(directory)
+                .call(core -> core.catalog().entries().tombstones().forgotten(H2));
         assertThat(forgotten)
                 .as("without the list, no lost file would be noticed")
                 .isZero();
         Files.move(aside, list, StandardCopyOption.REPLACE_EXISTING);
 
         Files.delete(directory.resolve("vm-" + new UUID(9, count) + ".json"));
-        forgotten = loaded(directory).call(core -> core.catalog().entries().forgotten(H2));
+        forgotten = loaded(directory)
+                .call(core -> core.catalog().entries().tombstones().forgotten(H2));
         assertThat(forgotten).as("a lost file must not pass for a forgotten VM").isZero();
     }
 

@@ -13,8 +13,7 @@ public interface VmNames {
     VmNames NONE = vm -> Optional.empty();
 
     /** A UUID that stands alone, and not as part of a path or a request id. */
-    Pattern UUID =
-            Pattern.compile("(?<![\\w/.:=-])\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}(?![\\w/-]|\\.\\w)");
+    Pattern UUID = Pattern.compile("(?<![\\w/.:=-])" + VmId.FORM + "(?![\\w/-]|\\.\\w)");
 
     Optional<String> of(VmId vm);
 

@@ -7,22 +7,15 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,44 +29,41 @@ public final class Catalog {
     /** The most VMs, policies or origins in a {@link #page}, beside the running VMs that the first one adds. */
     public static final int PAGE_ROWS = 500;
 
-    private static final int FORGOTTEN_AT_ONCE = 25_000;
-    private static final Pattern UUID_FORM = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
-
-    private final Table<VmId, VmEntry> vms = new Table<>(VmEntry::vm, VmEntry.ORDER);
-    private final Table<VmId, Policy> policies =
-            new Table<>(Policy::vm, (Policy one, Policy other) -> one.merged(other));
-    private final Table<HostId, Drain> drains = new Table<>(Drain::host, Comparator.comparingLong(Drain::revision));
-    private final Table<VmId, VmOrigin> origins = new Table<>(VmOrigin::vm, VmOrigin.ORDER);
-    private final Table<VmId, Change> announced = new Table<>(
+    private final CatalogTable.Sequence sequence = new CatalogTable.Sequence();
+    private final CatalogTable<VmId, VmEntry> vms = new CatalogTable<>(sequence, VmEntry::vm, VmEntry.ORDER);
+    private final CatalogTable<VmId, Policy> policies =
+            new CatalogTable<>(sequence, Policy::vm, (Policy one, Policy other) -> one.merged(other));
+    private final CatalogTable<HostId, Drain> drains =
+            new CatalogTable<>(sequence, Drain::host, Comparator.comparingLong(Drain::revision));
+    private final CatalogTable<VmId, VmOrigin> origins = new CatalogTable<>(sequence, VmOrigin::vm, VmOrigin.ORDER);
+    private final CatalogTable<VmId, Change> announced = new CatalogTable<>(
+            sequence,
             Change::vm,
             Comparator.comparingLong(Change::run)
                     .thenComparingLong(Change::edit)
                     .thenComparing(Change::reruns));
-    private final Table<HostId, Progress> reached = progress();
-    private final Table<HostId, Progress> omitted = progress();
-    private final Table<HostId, Spread> spread =
-            new Table<>(Spread::host, (Spread one, Spread other) -> one.merged(other));
+    private final CatalogTable<HostId, Progress> reached = progress();
+    private final CatalogTable<HostId, Progress> omitted = progress();
+    private final CatalogTable<HostId, Spread> spread =
+            new CatalogTable<>(sequence, Spread::host, (Spread one, Spread other) -> one.merged(other));
     private final PoliciesInForce inForce = new PoliciesInForce(policies::find);
-    private final Table<VmId, StoredVm> stored =
-            new Table<>(StoredVm::vm, (StoredVm one, StoredVm other) -> one.merged(other));
-    private final Table<VmId, Life> lives = new Table<>(Life::vm, (Life one, Life other) -> one.merged(other));
-    private final Table<HostId, Progress> forgotten = progress();
+    private final CatalogTable<VmId, StoredVm> stored =
+            new CatalogTable<>(sequence, StoredVm::vm, (StoredVm one, StoredVm other) -> one.merged(other));
+    private final CatalogTable<VmId, Life> lives =
+            new CatalogTable<>(sequence, Life::vm, (Life one, Life other) -> one.merged(other));
+    private final CatalogTable<HostId, Progress> forgotten = progress();
+    private final Tombstones tombstones = new Tombstones(this, sequence, reached, forgotten);
 
     /** Each VM, under the sequence of the last change of its {@link VmRows}. */
-    private final Table<VmId, VmId> touched = new Table<>(vm -> vm, (VmId one, VmId other) -> one);
+    private final CatalogTable<VmId, VmId> touched =
+            new CatalogTable<>(sequence, vm -> vm, (VmId one, VmId other) -> one);
 
     private final Set<VmId> living = new TreeSet<>();
     private final Set<VmId> withCopies = new TreeSet<>();
-    private final Map<VmId, Long> deletedAt = new HashMap<>();
-    private final Set<VmId> oldestDeleted = new TreeSet<>(
-            Comparator.<VmId>comparingLong(vm -> deletedAt.getOrDefault(vm, 0L)).thenComparing(vm -> vm));
     private final Map<HostId, NavigableSet<Change>> changesByHost = new HashMap<>();
     private final Consumer<VmId> ended;
-    private long forgotAt;
-    private long lookedAt;
     private List<InventoryCalls.Answer> answers = List.of();
     private List<VmEntry> starts = List.of();
-    private long sequence;
     private List<VmEntry> wanted = List.of();
     private long wantedAt;
     private @Nullable DiskUsers diskUsers;
@@ -316,7 +306,7 @@ public final class Catalog {
 
     /** Counts the changes of this replica. */
     public long sequence() {
-        return sequence;
+        return sequence.last();
     }
 
     public Changes since(long seen) {
@@ -345,13 +335,13 @@ public final class Catalog {
     public Page page(long position) {
         long seen = Math.abs(position);
         long end = Math.min(touched.pageEnd(seen), Math.min(policies.pageEnd(seen), origins.pageEnd(seen)));
-        boolean isLast = end == sequence;
+        boolean isLast = end == sequence.last();
         Set<VmId> ids = new TreeSet<>(touched.between(seen, end));
         if (position == 0) {
             wanted().stream().limit(PAGE_ROWS).forEach(entry -> ids.add(entry.vm()));
         }
         long told = Math.max(0, position);
-        List<Life> kept = isLast && forgotAt > told
+        List<Life> kept = isLast && tombstones.hasForgottenSince(told)
                 ? touched.since(0).stream()
                         .flatMap(vm -> life(vm).stream())
                         .map(life -> new Life(life.vm(), life.by(), life.stamp(), 0))
@@ -379,7 +369,7 @@ public final class Catalog {
     public void announce(List<VmEntry> starting) {
         if (!starts.equals(starting)) {
             starts = List.copyOf(starting);
-            sequence++;
+            sequence.next();
         }
     }
 
@@ -392,19 +382,19 @@ public final class Catalog {
     public void answer(List<InventoryCalls.Answer> now) {
         if (!answers.equals(now)) {
             answers = List.copyOf(now);
-            sequence++;
+            sequence.next();
         }
     }
 
     public void merge(Changes changes) {
-        Set<VmId> over = admit(changes, false);
+        Set<VmId> over = tombstones.admit(changes, false);
         changes.storedVms().stream().filter(row -> !over.contains(row.vm())).forEach(this::merge);
         changes.vms().stream().filter(entry -> !over.contains(entry.vm())).forEach(this::merge);
         mergeSettings(changes, over);
         Optional.ofNullable(changes.sync()).ifPresent(this::merge);
     }
 
-    /** Takes the policies, drains and origins, but not those of the forgotten VMs that {@link #admit} has named. */
+    /** Takes the policies, drains and origins, but not those of the forgotten VMs that {@link Tombstones#admit} has named. */
     public void mergeSettings(Changes changes, Set<VmId> over) {
         Set<VmId> gone = over.stream()
                 .filter(vm -> !knows(vm))
@@ -426,15 +416,11 @@ public final class Catalog {
     }
 
     public void merge(Sync sync) {
-        sync.announced().stream().filter(change -> !isOver(change)).forEach(this::merge);
+        sync.announced().stream().filter(change -> !tombstones.isOver(change)).forEach(this::merge);
         sync.reached().forEach(reached::merge);
         sync.omitted().forEach(omitted::merge);
         Optional.ofNullable(sync.spread()).ifPresent(all -> all.forEach(spread::merge));
-        Lives theirs = sync.lives();
-        if (theirs != null) {
-            Optional.ofNullable(theirs.kept()).ifPresent(kept -> endUnlisted(kept, theirs.forgotten()));
-            theirs.forgotten().forEach(this::forgetUpTo);
-        }
+        Optional.ofNullable(sync.lives()).ifPresent(tombstones::merge);
     }
 
     private void merge(Change change) {
@@ -456,61 +442,17 @@ public final class Catalog {
         announced.remove(vm);
     }
 
-    /** A dead host's last beat goes on naming a VM that is forgotten. */
-    private boolean isOver(Change change) {
-        return knows(change.vm())
-                ? lives.find(change.vm())
-                        .filter(life -> change.stamp() <= life.after())
-                        .isPresent()
-                : change.stamp() <= forgotten(change.by());
+    /** Forgets the tombstones that are as old as one that an agent has forgotten. For a replica that feeds no other. */
+    public void forgetAsOthers() {
+        tombstones.forgetAsOthers();
     }
 
-    /**
-     * Takes the lives of the changes. Call it before their other rows are merged.
-     *
-     * @param takesTombstones even those that this replica has forgotten
-     * @return the VMs whose rows must be left out, because they were deleted. Of one that the sender takes for living,
-     *     this replica now has a tombstone, which its readers get
-     */
-    public Set<VmId> admit(Changes changes, boolean takesTombstones) {
-        Set<VmId> over = new HashSet<>();
-        for (VmRows theirs : VmRows.of(changes)) {
-            VmId vm = theirs.vm();
-            Life life = theirs.life().orElseThrow();
-            Life mine = life(vm).orElse(null);
-            boolean hasHadIt = life.isUpTo(forgotten(life.by()))
-                    && (mine == null || (isDeleted(vm) && mine.stamp() < life.stamp()));
-            if ((mine != null && life.precedes(mine)) || (hasHadIt && theirs.isTombstone() && !takesTombstones)) {
-                over.add(vm);
-                continue;
-            }
-            if (mine != null && mine.precedes(life)) {
-                dropRows(vm);
-            }
-            if (hasHadIt && !theirs.isTombstone()) {
-                over.add(vm);
-                end(theirs);
-            } else if (theirs.begun() != null) {
-                merge(life);
-            }
-        }
-        return over;
+    public Tombstones tombstones() {
+        return tombstones;
     }
 
-    /** The sender has had these VMs, and has them no longer. */
-    private void endUnlisted(List<Life> kept, List<Progress> upTo) {
-        Map<HostId, Long> stamps = new HashMap<>();
-        upTo.forEach(row -> stamps.put(row.host(), row.stamp()));
-        Map<VmId, Long> listed = new HashMap<>();
-        kept.forEach(life -> listed.put(life.vm(), life.stamp()));
-        for (VmId vm : List.copyOf(living)) {
-            life(vm).filter(life -> listed.getOrDefault(vm, 0L) < life.stamp())
-                    .filter(life -> life.isUpTo(stamps.getOrDefault(life.by(), 0L)))
-                    .ifPresent(life -> end(rows(vm)));
-        }
-    }
-
-    private void end(VmRows rows) {
+    /** Replaces the rows by their tombstone. */
+    void end(VmRows rows) {
         if (rows.isEmpty()) {
             dropRows(rows.vm());
             return;
@@ -522,56 +464,7 @@ public final class Catalog {
         ended.accept(rows.vm());
     }
 
-    /**
-     * Forgets the oldest tombstones. It waits for no other replica, because one that still has such a VM learns of its
-     * end from the next {@link #page}. A tombstone stays until the second call after its last change.
-     *
-     * @param kept how many stay. Up to a tenth more do, so that it seldom has work
-     * @param isNeeded tombstones that stay however old they are
-     */
-    public void forget(int kept, Predicate<VmId> isNeeded) {
-        int excess = deletedAt.size() > kept + kept / 10 ? deletedAt.size() - kept : 0;
-        List<VmId> old = oldestDeleted.stream()
-                .limit(Math.min(excess, FORGOTTEN_AT_ONCE))
-                .filter(vm -> touched.sequenceOf(vm) <= lookedAt && !isNeeded.test(vm))
-                .filter(vm -> announced.find(vm).stream()
-                                .allMatch(change -> has(change) && change.stamp() <= reached(change.by()))
-                        && life(vm).filter(life -> life.stamp() <= reached(life.by()))
-                                .isPresent())
-                .toList();
-        long upTo = old.stream().mapToLong(vm -> rows(vm).stamp()).max().orElse(0);
-        if (!old.isEmpty()) {
-            reached.since(0).forEach(row -> forgetUpTo(new Progress(row.host(), Math.min(row.stamp(), upTo))));
-            old.forEach(this::drop);
-        }
-        lookedAt = sequence;
-    }
-
-    /** Forgets the tombstones that are as old as one that an agent has forgotten. For a replica that feeds no other. */
-    public void forgetAsOthers() {
-        long upTo = forgottenUpTo();
-        oldestDeleted.stream()
-                .takeWhile(vm -> deletedAt.getOrDefault(vm, 0L) <= upTo)
-                .limit(FORGOTTEN_AT_ONCE)
-                .filter(vm -> life(vm).filter(life -> life.stamp() <= forgotten(life.by()))
-                        .isPresent())
-                .toList()
-                .forEach(this::drop);
-    }
-
-    private void forgetUpTo(Progress row) {
-        boolean isNews = row.stamp() > forgotten(row.host());
-        forgotten.merge(row);
-        forgotAt = isNews ? sequence : forgotAt;
-    }
-
-    private void drop(VmId vm) {
-        dropRows(vm);
-        dropSettings(vm);
-        forgotAt = ++sequence;
-    }
-
-    private void dropRows(VmId vm) {
+    void dropRows(VmId vm) {
         dropChange(vm);
         List.of(vms, stored, lives, touched).forEach(table -> table.remove(vm));
         unlist(vm);
@@ -582,29 +475,25 @@ public final class Catalog {
         ended.accept(vm);
     }
 
-    private void dropSettings(VmId vm) {
+    void dropSettings(VmId vm) {
         origins.remove(vm);
-        if (policies.changedAt > 0) {
+        if (policies.changedAt() > 0) {
             PoliciesInForce.allRowIds(vm).forEach(policies::remove);
         }
     }
 
     private void unlist(VmId vm) {
-        if (deletedAt.containsKey(vm)) {
-            oldestDeleted.remove(vm);
-            deletedAt.remove(vm);
-        }
+        tombstones.remove(vm);
         living.remove(vm);
         withCopies.remove(vm);
     }
 
     private void touch(VmId vm) {
-        touched.put(vm, sequence);
+        touched.put(vm, sequence.last());
         unlist(vm);
         VmRows rows = rows(vm);
         if (rows.isTombstone()) {
-            deletedAt.put(vm, rows.stamp());
-            oldestDeleted.add(vm);
+            tombstones.add(rows);
         } else {
             living.add(vm);
         }
@@ -613,7 +502,11 @@ public final class Catalog {
         }
     }
 
-    private VmRows rows(VmId vm) {
+    long touchedAt(VmId vm) {
+        return touched.sequenceOf(vm);
+    }
+
+    public VmRows rows(VmId vm) {
         return new VmRows(
                 vm,
                 vm(vm).orElse(null),
@@ -660,7 +553,7 @@ public final class Catalog {
 
     /** Whether all that is left of the VM is its tombstone: it does not run, and no host has it. */
     public boolean isDeleted(VmId vm) {
-        return deletedAt.containsKey(vm);
+        return tombstones.has(vm);
     }
 
     /** The VMs that are not {@link #isDeleted deleted}. Later changes show in the result. */
@@ -668,23 +561,9 @@ public final class Catalog {
         return Collections.unmodifiableSet(living);
     }
 
-    /** See {@link Lives#forgotten}. */
-    public long forgotten(HostId host) {
-        return forgotten.find(host).map(Progress::stamp).orElse(0L);
-    }
-
-    /** No forgotten VM has a later stamp. */
-    public long forgottenUpTo() {
-        return forgotten.since(0).stream().mapToLong(Progress::stamp).max().orElse(0);
-    }
-
-    public void noteWritesLives(HostId host) {
-        forgotten.merge(new Progress(host, 0));
-    }
-
-    /** Whether some replica has seen the host's agent write lives. */
-    public boolean writesLives(HostId host) {
-        return forgotten.find(host).isPresent();
+    /** The entries of the {@link #living} VMs that have changed after that {@link #sequence}. */
+    public List<VmEntry> livingSince(long seen) {
+        return vms.of(touched.since(seen).stream().filter(living::contains).toList());
     }
 
     /** The latest changes that this host has made, the newest first. */
@@ -702,6 +581,15 @@ public final class Catalog {
         dropChange(entry.vm());
         merge(entry);
         merge(change);
+    }
+
+    /** The same with all of a VM's earlier {@link #rows}. */
+    public void revert(VmRows older) {
+        dropRows(older.vm());
+        Optional.ofNullable(older.begun()).ifPresent(this::merge);
+        merge(older.stored());
+        Optional.ofNullable(older.entry()).ifPresent(this::merge);
+        Optional.ofNullable(older.change()).ifPresent(this::merge);
     }
 
     public Optional<Change> latestChange(VmId vm) {
@@ -732,7 +620,7 @@ public final class Catalog {
     }
 
     /** The change of a stopped VM is in its author's copy, whose version then exceeds the change's stamp. */
-    private boolean has(Change change) {
+    boolean has(Change change) {
         long run = lastRun(change.vm());
         return change.run() < run
                 || (change.run() == run
@@ -826,7 +714,7 @@ public final class Catalog {
     }
 
     public Dependencies dependencies() {
-        long changedAt = Math.max(Math.max(vms.changedAt, stored.changedAt), policies.changedAt);
+        long changedAt = Math.max(Math.max(vms.changedAt(), stored.changedAt()), policies.changedAt());
         if (dependencies == null || dependenciesSequence != changedAt) {
             dependencies = new Dependencies(
                     vms.of(living),
@@ -841,9 +729,9 @@ public final class Catalog {
     }
 
     private List<VmEntry> deletedNamed(String word) {
-        return UUID_FORM.matcher(word).matches()
-                ? vm(new VmId(UUID.fromString(word))).stream().toList()
-                : vms.of(oldestDeleted).stream()
+        return VmId.isUuid(word)
+                ? vm(VmId.of(word)).stream().toList()
+                : vms.of(tombstones.all()).stream()
                         .filter(entry -> entry.profile().name().equals(word))
                         .toList();
     }
@@ -897,8 +785,8 @@ public final class Catalog {
 
     /** Those of {@link #stopped} that have this UUID, or this name on some host. */
     public List<VmId> stoppedNamed(String name) {
-        if (UUID_FORM.matcher(name).matches()) {
-            return Stream.of(new VmId(UUID.fromString(name)))
+        if (VmId.isUuid(name)) {
+            return Stream.of(VmId.of(name))
                     .filter(vm -> !latestCopies(vm).isEmpty())
                     .toList();
         }
@@ -944,8 +832,8 @@ public final class Catalog {
 
     /** The VMs that their owners have not stopped. */
     public List<VmEntry> wanted() {
-        if (wantedAt != vms.changedAt) {
-            wantedAt = vms.changedAt;
+        if (wantedAt != vms.changedAt()) {
+            wantedAt = vms.changedAt();
             wanted = vms.of(living).stream()
                     .filter(entry -> entry.state() != VmEntry.State.STOPPED)
                     .toList();
@@ -979,7 +867,7 @@ public final class Catalog {
 
     /** The operator's policy over that of the VM's metadata. */
     public VmPolicy policy(VmEntry entry) {
-        return inForce.of(entry, policies.changedAt);
+        return inForce.of(entry, policies.changedAt());
     }
 
     /** Whether nothing in the catalog keeps the VM from a restart on this host. */
@@ -1017,99 +905,7 @@ public final class Catalog {
         return drain(host).filter(Drain::drained).isPresent();
     }
 
-    private Table<HostId, Progress> progress() {
-        return new Table<>(Progress::host, Comparator.comparingLong(Progress::stamp));
-    }
-
-    private record Row<V>(V value, long sequence) {}
-
-    private final class Table<K extends Comparable<K>, V> {
-        private final NavigableMap<Long, K> bySequence = new TreeMap<>();
-        private final Map<K, Row<V>> rows = new HashMap<>();
-
-        private long changedAt;
-        private final Function<V, K> key;
-        private final BinaryOperator<V> join;
-
-        Table(Function<V, K> key, Comparator<V> order) {
-            this(key, BinaryOperator.maxBy(order.thenComparing(RowOrder.BY_CONTENT)));
-        }
-
-        Table(Function<V, K> key, BinaryOperator<V> join) {
-            this.key = key;
-            this.join = join;
-        }
-
-        Optional<V> find(K of) {
-            Row<V> row = rows.get(of);
-            return row == null ? Optional.empty() : Optional.of(row.value);
-        }
-
-        List<V> of(Collection<K> ids) {
-            List<V> found = new ArrayList<>();
-            ids.forEach(id -> find(id).ifPresent(found::add));
-            return Collections.unmodifiableList(found);
-        }
-
-        long sequenceOf(K id) {
-            return Objects.requireNonNull(rows.get(id)).sequence;
-        }
-
-        boolean lacks(V value) {
-            return find(key.apply(value))
-                    .map(old -> !old.equals(value) && !join.apply(old, value).equals(old))
-                    .orElse(true);
-        }
-
-        boolean merge(V value) {
-            boolean isNews = lacks(value);
-            if (isNews) {
-                put(find(key.apply(value)).map(old -> join.apply(old, value)).orElse(value), ++sequence);
-            }
-            return isNews;
-        }
-
-        void repeat(K id) {
-            find(id).ifPresent(value -> put(value, ++sequence));
-        }
-
-        void put(V value, long at) {
-            Row<V> old = rows.put(key.apply(value), new Row<>(value, at));
-            if (old != null) {
-                bySequence.remove(old.sequence);
-            }
-            bySequence.put(at, key.apply(value));
-            changedAt = at;
-        }
-
-        void remove(K id) {
-            Row<V> old = rows.remove(id);
-            if (old != null) {
-                bySequence.remove(old.sequence);
-                changedAt = ++sequence;
-            }
-        }
-
-        List<V> since(long seen) {
-            return between(seen, sequence);
-        }
-
-        /** By key. */
-        List<V> between(long seen, long end) {
-            return changedAt <= seen || end <= seen
-                    ? List.of()
-                    : of(new TreeSet<>(bySequence.subMap(seen, false, end, true).values()));
-        }
-
-        /** The sequence up to which a page can have all rows of this table. */
-        long pageEnd(long seen) {
-            int count = 0;
-            for (long at : bySequence.tailMap(seen, false).keySet()) {
-                if (++count > PAGE_ROWS) {
-                    return at - 1;
-                }
-            }
-            return sequence;
-        }
+    private CatalogTable<HostId, Progress> progress() {
+        return new CatalogTable<>(sequence, Progress::host, Comparator.comparingLong(Progress::stamp));
     }
 }

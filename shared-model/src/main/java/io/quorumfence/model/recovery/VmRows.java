@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of one VM that travel together, and that a catalog forgets together. */
-record VmRows(
+public record VmRows(
         VmId vm,
         @Nullable VmEntry entry,
         StoredVm stored,

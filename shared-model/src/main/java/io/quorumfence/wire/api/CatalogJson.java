@@ -154,7 +154,11 @@ final class CatalogJson extends JacksonAnnotationIntrospector {
                     keep(name, context.readTree(in), unknown);
                 } else if (types.get(index).hasRawClass(VmPolicy.class)) {
                     ObjectNode policy = (ObjectNode) context.readTree(in);
-                    values[index] = context.readTreeAsValue(policy, VmPolicy.class);
+                    // readTreeAsValue would inspect the class again for each row.
+                    try (JsonParser fields = policy.traverse(in.getCodec())) {
+                        fields.nextToken();
+                        values[index] = readers.get(index).deserialize(fields, context);
+                    }
                     if (!policy.remove(POLICY_FIELDS).removeNulls().isEmpty()) {
                         keep(name, policy, unknown);
                     }

@@ -83,15 +83,15 @@ class CatalogPagesTest {
     void aForgottenVmOfAnOlderAgentEndsWhereverItTurnsUp() {
         publish(reader, 1, VmEntry.State.RUNNING);
         deleteMany();
-        source.forget(10, vm -> false);
+        source.tombstones().forget(10, vm -> false);
         assertThat(source.knows(vm(1))).as("its readers get time").isTrue();
-        source.forget(10, vm(2)::equals);
+        source.tombstones().forget(10, vm(2)::equals);
         assertThat(source.since(0).vms()).hasSize(11);
 
         source.merge(reader.since(0));
         assertThat(source.isDeleted(vm(1))).isTrue();
-        source.forget(5, vm -> false);
-        source.forget(5, vm -> false);
+        source.tombstones().forget(5, vm -> false);
+        source.tombstones().forget(5, vm -> false);
         assertThat(source.knows(vm(1))).isFalse();
 
         readAll(0);

@@ -17,8 +17,7 @@ import java.util.regex.Pattern;
  * siblings such a VM is there as one that hangs in its exit is.
  */
 final class LateWrites {
-    private static final Pattern NOTE =
-            Pattern.compile("(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})\\.(\\d{1,10})\\.(\\d{1,18})");
+    private static final Pattern NOTE = Pattern.compile("(" + VmId.FORM + ")\\.(\\d{1,10})\\.(\\d{1,18})");
 
     private final Path notes;
 

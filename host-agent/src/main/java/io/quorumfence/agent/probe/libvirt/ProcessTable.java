@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
 
 /**
  * Finds the processes that run VMs, whether or not libvirt knows them: by their program and their arguments, one by
@@ -19,7 +18,6 @@ import java.util.regex.Pattern;
  */
 final class ProcessTable {
     private static final int TRIES = 3;
-    private static final Pattern UUID_FORM = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final ProcFiles files;
     private final ProgramNames names;
@@ -142,7 +140,7 @@ final class ProcessTable {
     private static Optional<VmId> uuid(List<String> arguments) {
         return valueBehind(arguments, "-uuid")
                 .or(() -> valueBehind(arguments, "--uuid"))
-                .filter(text -> UUID_FORM.matcher(text).matches())
+                .filter(text -> VmId.isUuid(text))
                 .map(VmId::of);
     }
 

@@ -129,9 +129,11 @@ public final class HostCatalog {
 
     /** @param isDefinedHere without its tombstone, such a definition would pass for a new VM */
     void forgetDeleted(Predicate<VmId> isDefinedHere, long nowNs) {
-        if (nowNs >= forgetNs && needTombstones.isEmpty() && peers.stream().allMatch(catalog::writesLives)) {
+        if (nowNs >= forgetNs
+                && needTombstones.isEmpty()
+                && peers.stream().allMatch(catalog.tombstones()::writesLives)) {
             forgetNs = nowNs + FORGET_NS;
-            catalog.forget(tombstones, isDefinedHere);
+            catalog.tombstones().forget(tombstones, isDefinedHere);
             confirmations.retain(catalog::knows);
         }
     }
@@ -143,7 +145,7 @@ public final class HostCatalog {
     }
 
     public void merge(Bundle bundle) {
-        Set<VmId> over = catalog.admit(bundle.rows(), true);
+        Set<VmId> over = catalog.tombstones().admit(bundle.rows(), true);
         bundle.vms().stream()
                 .filter(vm -> !over.contains(vm.entry().vm()))
                 .forEach(vm -> merge(vm.entry(), vm.definition()));
@@ -156,7 +158,7 @@ public final class HostCatalog {
     public List<VmId> fed(HostId peer, Catalog.Changes changes) {
         confirmations.note(peer, changes);
         noteRelease(peer, changes.sync());
-        Set<VmId> over = catalog.admit(changes, false);
+        Set<VmId> over = catalog.tombstones().admit(changes, false);
         // A restored host that had the stop of its own VM without its copy would publish its old definition as that.
         changes.vms().stream()
                 .filter(entry -> !over.contains(entry.vm()))
@@ -182,7 +184,7 @@ public final class HostCatalog {
             needTombstones.add(peer);
         } else {
             needTombstones.remove(peer);
-            catalog.noteWritesLives(peer);
+            catalog.tombstones().noteWritesLives(peer);
         }
     }
 
@@ -295,7 +297,7 @@ public final class HostCatalog {
         // The next beat replaces the one that has told this host of its loss.
         long lost = hasLostChanges() ? catalog.omitted(self) : 0;
         // No beat names a forgotten change, so a host that lacks one must take itself for behind.
-        long gone = Math.max(lost, catalog.forgotten(self));
+        long gone = Math.max(lost, catalog.tombstones().forgotten(self));
         long settled = Math.max(Math.max(confirmed, catalog.settled(self)), gone);
         if (isPublished()) {
             return new BeatMarks(List.of(), 0, settled);
@@ -457,7 +459,7 @@ public final class HostCatalog {
         boolean replaces =
                 !isKnown || (catalog.isDeleted(vm) && catalog.isBehind(vm).isEmpty());
         long stamp = isKnown || recordVersion > 0 ? Math.max(stamp(vm), copies.stamp(vm)) : 0;
-        catalog.merge(new Life(vm, self, stamp, replaces ? catalog.forgottenUpTo() : 0));
+        catalog.merge(new Life(vm, self, stamp, replaces ? catalog.tombstones().forgottenUpTo() : 0));
         ownStamp = Math.max(ownStamp, stamp);
         advance();
     }

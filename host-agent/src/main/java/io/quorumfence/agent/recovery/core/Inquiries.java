@@ -140,7 +140,8 @@ public final class Inquiries {
     Optional<Copy> find(VmId vm, Source source) {
         boolean hasUnpublishedEdit = copies.own(vm)
                 .filter(StoredCopies::isInLibvirt)
-                .filter(own -> !isStoredHere(vm, own) && local.verdict(vm).allowsPublication())
+                .filter(own ->
+                        !local.hasNoted(vm, own.digest()) && local.verdict(vm).allowsPublication())
                 .isPresent();
         return entries.usableCopies(vm).stream()
                 .filter(copy -> open.containsKey(source.inquiry()) && !hasUnpublishedEdit)
@@ -151,7 +152,7 @@ public final class Inquiries {
     }
 
     Hypervisor.Launch launch(VmId vm, Copy source, Definition definition, Set<String> ejected) {
-        boolean isOwn = source.host().equals(self) && isStoredHere(vm, source);
+        boolean isOwn = source.host().equals(self) && local.hasNoted(vm, source.digest());
         return new Hypervisor.Launch(
                 vm,
                 definition,
@@ -174,12 +175,6 @@ public final class Inquiries {
                         DiskUsers.clashesBetween(template, other).findAny().isPresent())
                 .map(other -> "the image of VM " + other.profile().name() + " is a newer overlay of one of its disks")
                 .findFirst();
-    }
-
-    private boolean isStoredHere(VmId vm, Copy copy) {
-        return local.find(vm)
-                .filter(here -> here.digest().equals(copy.digest()))
-                .isPresent();
     }
 
     void failed(Source source, VmEntry entry, VmFailure.Kind kind, String reason) {
@@ -215,7 +210,7 @@ public final class Inquiries {
                 .removeIf(vm -> copies.own(vm)
                         .filter(own -> local.isChosen(vm, scan)
                                 && isPublished(vm, scan)
-                                && isStoredHere(vm, own)
+                                && local.hasNoted(vm, own.digest())
                                 && receive(vm, own, scan, out))
                         .isPresent());
         announce();

@@ -103,7 +103,7 @@ final class StoppedVms {
     /** A definition that the VM's last run has passed over counts only if it equals the latest one. */
     private boolean counts(VmId vm, Stored stored) {
         VmEntry entry = entries.vm(vm).orElse(null);
-        if (!local.hasNoted(vm, stored) || !local.verdict(vm).allowsPublication()) {
+        if (!local.hasNoted(vm, stored.digest()) || !local.verdict(vm).allowsPublication()) {
             return false;
         }
         if (entry == null

@@ -240,7 +240,7 @@ final class StoredCopies {
 
     long stamp(VmId vm) {
         long least = Math.max(
-                Math.max(leastStamp.getAsLong(), catalog.forgottenUpTo()),
+                Math.max(leastStamp.getAsLong(), catalog.tombstones().forgottenUpTo()),
                 catalog.life(vm).map(Life::stamp).orElse(0L));
         return catalog.stored(vm).copies().stream().mapToLong(Copy::revision).reduce(least, Math::max) + 1;
     }

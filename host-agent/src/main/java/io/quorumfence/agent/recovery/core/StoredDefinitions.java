@@ -116,9 +116,9 @@ final class StoredDefinitions {
         return judge.of(copy).is(Finding.CURRENT);
     }
 
-    /** Whether the verdict is about the definition that the scan shows. */
-    boolean hasNoted(VmId vm, Stored stored) {
-        return find(vm).filter(copy -> copy.digest().equals(stored.digest())).isPresent();
+    /** Whether the verdict is about the definition with this digest. */
+    boolean hasNoted(VmId vm, String digest) {
+        return find(vm).filter(copy -> copy.digest().equals(digest)).isPresent();
     }
 
     boolean hasNewerEdit(VmEntry entry) {
@@ -156,7 +156,8 @@ final class StoredDefinitions {
     void listed(Map<VmId, Stored> stored) {
         Set<VmId> changed = new HashSet<>(copies.keySet());
         changed.addAll(stored.keySet());
-        changed.removeIf(vm -> stored.containsKey(vm) && hasNoted(vm, stored.get(vm)));
+        changed.removeIf(
+                vm -> stored.containsKey(vm) && hasNoted(vm, stored.get(vm).digest()));
         changes.watchBegins(changed);
     }
 
@@ -330,7 +331,7 @@ final class StoredDefinitions {
         LocalCopy before = copies.get(vm);
         VmEntry entry = catalog.entries().vm(vm).orElse(null);
         boolean isHome = entry != null && entry.home().equals(self);
-        String earlierBasis = before != null && hasNoted(vm, stored) ? before.basis() : "";
+        String earlierBasis = before != null && hasNoted(vm, stored.digest()) ? before.basis() : "";
         LocalCopy copy = new LocalCopy(
                 vm,
                 stored.digest(),

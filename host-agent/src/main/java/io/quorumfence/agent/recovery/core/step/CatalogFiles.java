@@ -36,8 +36,7 @@ public final class CatalogFiles {
     public static final String KEPT = "kept-vms";
 
     private static final long RETRY_NS = 10 * Agenda.SECOND;
-    private static final Pattern OF_A_VM =
-            Pattern.compile("(?:vm|policy|origin)-(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})\\.json");
+    private static final Pattern OF_A_VM = Pattern.compile("(?:vm|policy|origin)-(" + VmId.FORM + ")\\.json");
 
     public record Copies(List<LocalCopy> copies) {}
 
@@ -54,6 +53,7 @@ public final class CatalogFiles {
     private Catalog progress = new Catalog();
     private boolean isWhole;
     private boolean hasKept;
+    private boolean hasObsolete;
     private long pagesRead;
     private long saved;
     private long savedRevision;
@@ -85,6 +85,11 @@ public final class CatalogFiles {
                     load(names.stream().sorted(order).toList(), done, failed);
                 },
                 failed);
+    }
+
+    /** Whether the file says something about those saved before it, which must then be on the disk first. */
+    public static boolean followsEarlierFiles(String name) {
+        return List.of(COPIES, KEPT, PROGRESS).contains(name);
     }
 
     long pagesRead() {
@@ -135,7 +140,7 @@ public final class CatalogFiles {
 
     private void saveChanges(Consumer<Call.Failure> failed) {
         agenda.await(
-                () -> catalog.sequence() != saved || core.copiesRevision() != savedRevision,
+                () -> catalog.sequence() != saved || core.copiesRevision() != savedRevision || hasObsolete,
                 Agenda.YEARS,
                 () -> agenda.issue(nextPage(), done -> saveChanges(failed), failed));
     }
@@ -174,9 +179,16 @@ public final class CatalogFiles {
                             List.of(), List.of(), List.of(), progress.since(0).sync()));
         }
         onDisk.addAll(files.keySet());
-        List<String> obsolete = kept == null
-                ? List.of()
-                : onDisk.stream().filter(this::isObsolete).toList();
+        // Only once the files say what is forgotten, and so few at a time that no change waits for long.
+        hasObsolete |= kept != null;
+        List<String> obsolete = List.of();
+        if (hasObsolete && !page.changes().isPartial()) {
+            obsolete = onDisk.stream()
+                    .filter(this::isObsolete)
+                    .limit(Catalog.PAGE_ROWS)
+                    .toList();
+            hasObsolete = obsolete.size() == Catalog.PAGE_ROWS;
+        }
         obsolete.forEach(onDisk::remove);
         return new HostCommand.SaveCatalog(files, obsolete);
     }

@@ -77,8 +77,7 @@ public final class HostRecovery {
     /** Kept apart from the polled ones, which may have the same code. */
     private final RecentAlerts ownAlerts = new RecentAlerts();
 
-    private BeatMarks marks = BeatMarks.NONE;
-    private long commitLimitMiB = Long.MAX_VALUE;
+    private Published published = new Published(BeatMarks.NONE, List.of(), Long.MAX_VALUE);
     private boolean isEnabled;
     private boolean hasHeardMarks;
     private boolean isLoaded;
@@ -117,12 +116,13 @@ public final class HostRecovery {
     }
 
     public Published published() {
-        long nowNs = agenda.nowNs;
-        return new Published(
-                marks,
-                Stream.concat(polledAlerts.standing(nowNs), ownAlerts.standing(nowNs))
-                        .toList(),
-                commitLimitMiB);
+        if (polledAlerts.hasChanged(agenda.nowNs) || ownAlerts.hasChanged(agenda.nowNs)) {
+            List<StatusMessage.Alert> alerts = Stream.concat(
+                            polledAlerts.standing(agenda.nowNs), ownAlerts.standing(agenda.nowNs))
+                    .toList();
+            published = new Published(published.marks, alerts, published.commitLimitMiB);
+        }
+        return published;
     }
 
     public List<Route> routes() {
@@ -211,7 +211,8 @@ public final class HostRecovery {
     }
 
     private void load(HostCommand.Inherited inherited) {
-        Runnable mark = () -> marks = core.catalog().marks();
+        Runnable mark =
+                () -> published = new Published(core.catalog().marks(), published.alerts, published.commitLimitMiB);
         stopping.adopt(inherited.stops());
         // The beats of this process replace those that had the marks.
         CatalogFiles files = new CatalogFiles(agenda, core);
@@ -248,11 +249,8 @@ public final class HostRecovery {
 
     private void learnNames() {
         agenda.await(() -> catalog.sequence() != namedUpTo, Agenda.YEARS, () -> {
-            Catalog.Page page = catalog.page(namedUpTo);
-            namedUpTo = page.next();
-            List<VmEntry> living = page.changes().vms().stream()
-                    .filter(entry -> !catalog.isDeleted(entry.vm()))
-                    .toList();
+            List<VmEntry> living = catalog.livingSince(namedUpTo);
+            namedUpTo = catalog.sequence();
             agenda.attempt(new HostCommand.LearnNames(living), any -> learnNames());
         });
     }
@@ -335,7 +333,7 @@ public final class HostRecovery {
         accept(
                 RecoveryCalls.MEMORY,
                 RecoveryCalls.MemoryLimit.class,
-                limit -> commitLimitMiB = Math.max(0, limit.commitMiB()));
+                limit -> published = new Published(published.marks, published.alerts, Math.max(0, limit.commitMiB())));
     }
 
     private void serveMembers() {

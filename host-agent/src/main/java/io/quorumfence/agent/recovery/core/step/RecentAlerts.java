@@ -16,6 +16,7 @@ final class RecentAlerts {
     static final long KEPT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Map<ActiveAlert, Long> reportedNs = new LinkedHashMap<>();
+    private boolean hasNews;
 
     void reported(List<ActiveAlert> alerts, long nowNs) {
         reportedNs
@@ -24,10 +25,18 @@ final class RecentAlerts {
                         .anyMatch(alert -> alert.code().equals(old.code())
                                 && alert.subject().equals(old.subject())));
         alerts.forEach(alert -> reportedNs.put(alert, nowNs));
+        hasNews |= !alerts.isEmpty();
+    }
+
+    /** Whether an alert has been reported or has expired since the last call of {@link #standing}. */
+    boolean hasChanged(long nowNs) {
+        hasNews |= reportedNs.values().removeIf(lastNs -> nowNs - lastNs > KEPT_NS);
+        return hasNews;
     }
 
     Stream<StatusMessage.Alert> standing(long nowNs) {
         reportedNs.values().removeIf(lastNs -> nowNs - lastNs > KEPT_NS);
+        hasNews = false;
         return reportedNs.keySet().stream()
                 .map(alert -> StatusMessage.Alert.of(alert.code(), alert.text(), alert.subject()));
     }

@@ -190,14 +190,11 @@ final class Scans {
             apply(action, restore.vm(), "apply the autostart and snapshots", why -> checkBackups(restore.vm()));
         } else if (action instanceof HostAction.Receive receive) {
             VmId vm = receive.launch().vm();
-            agenda.attempt(new HostCommand.Apply(action), why -> {
-                why.ifPresentOrElse(
-                        one -> agenda.warn(
-                                "Recovery cannot define the stopped VM " + vm + " on this host: " + one.why()),
-                        () -> agenda.info(
-                                "The stopped VM " + vm + " is now defined on this host, as an operator has asked."));
-                refresh(vm);
-                core.inquiries().received(vm, why.map(Call.Failure::why), agenda.nowNs);
+            apply(action, vm, "store the definition", why -> {
+                if (why.isEmpty()) {
+                    agenda.info("The stopped VM " + vm + " is now defined on this host, as an operator has asked.");
+                }
+                core.inquiries().received(vm, why, agenda.nowNs);
             });
         } else if (action instanceof HostAction.RemoveDefinition old) {
             if (!resting.contains(action)) {
