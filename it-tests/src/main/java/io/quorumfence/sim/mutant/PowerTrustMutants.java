@@ -27,6 +27,9 @@ final class PowerTrustMutants {
                 Mutant.of("distrust-is-forgotten", "29")
                         .core(TRUST, "distrusted.addAll(memory.distrusted());", "")
                         .shownBy("false-off-rebooted"),
+                Mutant.of("any-recent-echo-shows-a-lie", "29")
+                        .core(TRUST, "peer.echoedNs() > off.sinceNs()", "true")
+                        .shownBy("bmc-old-echo"),
                 Mutant.of("trust-is-forgotten", "29")
                         .core(TRUST, "trusted.addAll(memory.trusted());", "")
                         .shownBy("bmc-forgotten"),

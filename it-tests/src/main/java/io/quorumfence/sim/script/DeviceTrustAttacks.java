@@ -1,12 +1,20 @@
 package io.quorumfence.sim.script;
 
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.PlaneId;
+import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.sim.script.InstalledCell.With;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -34,6 +42,11 @@ final class DeviceTrustAttacks {
                         With.BMC,
                         With.SWITCH_ON),
                 attack("false-off-cleared", "an operator trusts the BMC again", 3, DeviceTrustAttacks::cleared),
+                attack(
+                        "bmc-old-echo",
+                        "late datagrams echo the clock of an earlier boot",
+                        3,
+                        DeviceTrustAttacks::oldEcho),
                 attack("bmc-forgotten", "one host returns from a blackout", 3, cell -> blackout(cell, 0, 1)),
                 attack("bmc-forgotten-restart", "two feeds fail, the agent restarts", 3, DeviceTrustAttacks::feeds),
                 attack("bmc-last-host", "the first of two hosts to go off returns", 2, cell -> {
@@ -142,6 +155,42 @@ final class DeviceTrustAttacks {
         mustAlert(cell, 2, false);
         cell.stage.powerOff(1);
         cell.mustMove(1, 4_500);
+    }
+
+    /** The last request of h1 reaches h2 when the clock of h2's next boot has just passed its echo. */
+    private static void oldEcho(InstalledCell cell) {
+        Map<HostId, AckRequest> sent = new HashMap<>();
+        cell.h(1)
+                .agent
+                .pauseBefore(
+                        command -> {
+                            if (command instanceof PeerCommand.SendAckRequest send) {
+                                sent.put(send.request().to(), send.request());
+                            }
+                            return false;
+                        },
+                        0);
+        cell.run(2_000);
+        List.of(1, 2).forEach(cell.stage::powerOff);
+        cell.h(2).powerOn();
+        cell.run(40_000);
+        AckRequest last = Objects.requireNonNull(sent.get(cell.h(2).id));
+        AckRequest late = new AckRequest(
+                last.from(),
+                last.to(),
+                last.incarnation(),
+                last.phase(),
+                last.sequence(),
+                cell.h(2).nowNs() - SimCell.MILLI,
+                last.recordVersion(),
+                last.membership(),
+                last.epoch(),
+                last.terms());
+        for (String plane : List.of("management", "storage")) {
+            cell.h(2).agent.offer(new PeerObservation.AckRequestArrived(new PlaneId(plane), late));
+            cell.run(1_000);
+        }
+        mustAlert(cell, 2, false);
     }
 
     /** The hosts go off in their order, and the first ones return. */

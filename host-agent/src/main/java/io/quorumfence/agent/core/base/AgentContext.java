@@ -92,7 +92,7 @@ public final class AgentContext {
         return asksForEachStart() ? blocklist.digest() : 0;
     }
 
-    /** Whether this is the replay of a release that forgot no VM, and granted only on libvirt's list. */
+    /** Whether this is the replay of a release before 0.6, which forgot no VM and lacked some other rules. */
     public boolean keepsEndedVms() {
         return keepsEndedVms;
     }

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One peer as the network shows it. Other components can only read it; {@link Peers} changes it. */
 public final class PeerView {
+    private static final int NONCES_KEPT = 16;
+
     final HostId host;
     /** Newest request of the newest life. */
     @Nullable
@@ -33,6 +35,11 @@ public final class PeerView {
     /** When this host's stand-in last acknowledged any life of the peer. */
     long standInAckNs = Timing.NEVER;
 
+    /** The nonces of this process's last answers to the peer, the newest first. Replaced at each change. */
+    private long[] ownNonces = new long[NONCES_KEPT];
+
+    private long echoedNs = Timing.NEVER;
+
     PeerView(HostId host) {
         this.host = host;
     }
@@ -48,7 +55,30 @@ public final class PeerView {
         twin.nonce = nonce;
         twin.standInAckNs = standInAckNs;
         twin.agentHeardNs = agentHeardNs;
+        twin.ownNonces = ownNonces;
+        twin.echoedNs = echoedNs;
         return twin;
+    }
+
+    /** Notes a request, whose answer has the time as its nonce. */
+    void answering(long echo, long nowNs) {
+        for (long own : ownNonces) {
+            if (own == echo && echo > 0) {
+                echoedNs = Math.max(echoedNs, echo);
+            }
+        }
+        long[] next = new long[NONCES_KEPT];
+        System.arraycopy(ownNonces, 0, next, 1, NONCES_KEPT - 1);
+        next[0] = nowNs;
+        ownNonces = next;
+    }
+
+    /**
+     * When this process sent the newest answer that the peer has echoed. {@link #lastSeenNs} is less strict: a delayed
+     * echo from this host's previous boot can look recent.
+     */
+    public long echoedNs() {
+        return echoedNs;
     }
 
     public long lastSeenNs() {

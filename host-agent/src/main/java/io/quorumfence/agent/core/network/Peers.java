@@ -87,6 +87,7 @@ public final class Peers implements NetworkView {
             peer.requestNs = nowNs;
         }
         peer.request = request;
+        peer.answering(request.echo(), nowNs);
         // Rule 19b: only a request that echoes a recent acknowledgement of ours shows that both ways work.
         boolean echoes = request.echo() > 0
                 && request.echo() <= nowNs
