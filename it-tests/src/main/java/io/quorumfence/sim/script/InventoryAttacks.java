@@ -45,6 +45,8 @@ final class InventoryAttacks {
                         InventoryAttacks::coordinatorDies),
                 attack("stopped-vm-move-breaks", "the destination dies", InventoryAttacks::moveBreaks),
                 attack("stopped-vm-started-twice", "two coordinators name two hosts", InventoryAttacks::twice),
+                attack("stopped-vm-start-unheard", "no peer has fetched the run", cell -> startUnheard(cell, false)),
+                attack("stopped-vm-edit-and-start-unheard", "nor the edit before it", cell -> startUnheard(cell, true)),
                 attack("stopped-vm-ran-unheard", "only a heartbeat tells of it", InventoryAttacks::ranUnheard));
     }
 
@@ -93,6 +95,24 @@ final class InventoryAttacks {
         cell.stage.powerOff(1);
         mustEnd(cell, start(cell, VM, 3), "");
         mustRun(cell, 3, edited);
+    }
+
+    /** The coordinator dies with the host, so the peers have only its beats. */
+    private static void startUnheard(RecoveryStage cell, boolean isEdited) {
+        stop(cell);
+        cell.stage.part(1, 2, 1);
+        cell.stage.part(1, 3, 1);
+        if (isEdited) {
+            cell.owners.edit(cell.h(1), VM);
+        }
+        mustEnd(cell, start(cell, VM, 1), "");
+        cell.run(START_MS);
+        cell.coordinator.kill();
+        cell.stage.powerOff(1);
+        mustEnd(
+                cell,
+                cell.recovery.startCoordinator().ask(wish(cell, VM, true, ANY, ANY)),
+                isEdited ? "catalog-behind" : "");
     }
 
     private static void hostErased(RecoveryStage cell) {

@@ -64,6 +64,9 @@ public final class HostCatalog {
     /** The peers whose latest feed had no lives. Only a tombstone tells them of a deletion. */
     private final Set<HostId> needTombstones = new HashSet<>();
 
+    /** This host's starts from unchanged copies, until every peer has them. Beats treat them as reruns. */
+    private final Set<Change> plainStarts = new HashSet<>();
+
     private int tombstones = TOMBSTONES;
     private long forgetNs = Long.MIN_VALUE;
 
@@ -309,20 +312,42 @@ public final class HostCatalog {
                 break;
             }
             open.add(change);
-            named += change.reruns() ? 0 : 1;
+            named += isUnnamed(change) ? 0 : 1;
         }
         return new BeatMarks(
                         open.stream()
-                                .filter(change -> !change.reruns())
+                                .filter(change -> !isUnnamed(change))
                                 .map(change -> new BeatMarks.Mark(change.vm(), change.run(), change.edit()))
                                 .toList(),
                         -open.stream()
-                                .filter(Change::reruns)
+                                .filter(this::isUnnamed)
                                 .mapToLong(Change::stamp)
                                 .max()
                                 .orElse(0),
                         settled)
                 .limitedTo(MARKS_MAX);
+    }
+
+    private boolean isUnnamed(Change change) {
+        return change.reruns() || plainStarts.contains(change);
+    }
+
+    /**
+     * Ends the copy from which this host has started the VM. A peer that misses only this may start the VM from that
+     * copy again.
+     *
+     * @param publication publishes the run
+     */
+    void startedFrom(VmId vm, StoredVm.Copy copy, Runnable publication) {
+        boolean isPlain = (catalog.isKnownToAll(vm) || catalog.latestChange(vm).isEmpty())
+                && catalog.hold(vm, copy).isEmpty()
+                && catalog.usableCopies(vm).equals(List.of(copy))
+                && !copy.profile().resumes();
+        copies.end(vm, copy, copies.displacedBy(vm, copy));
+        publication.run();
+        plainStarts.removeIf(old ->
+                old.stamp() <= confirmed() || !catalog.latestChanges(self).contains(old));
+        catalog.latestChange(vm).filter(any -> isPlain).ifPresent(plainStarts::add);
     }
 
     /** Whether the peer has said that it has the latest change of the VM. */

@@ -264,12 +264,8 @@ public final class VmStarter {
         if (copy == null) {
             tracker.started(job.entry, job.definition, id, nowNs);
         } else {
-            catalog.copies().end(order.vm(), copy, catalog.copies().displacedBy(order.vm(), copy));
-            tracker.started(
-                    job.entry.redefined(Descriptions.profile(copy.profile(), copy.machine())),
-                    job.definition,
-                    id,
-                    nowNs);
+            VmEntry entry = job.entry.redefined(Descriptions.profile(copy.profile(), copy.machine()));
+            catalog.startedFrom(order.vm(), copy, () -> tracker.started(entry, job.definition, id, nowNs));
             // The VM returns to no earlier host.
             catalog.merge(Bundle.of(catalog.entries().origin(job.entry).ended()));
         }
