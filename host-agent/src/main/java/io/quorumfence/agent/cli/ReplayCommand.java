@@ -90,8 +90,8 @@ public final class ReplayCommand implements Callable<Integer> {
             verdict = "UNKNOWN  "
                     + report.end()
                             .filter(why -> why.contains("snapshot"))
-                            .orElse("the journal has no start line: it was rotated away, or an older version wrote "
-                                    + "the journal");
+                            .orElse("the journal has no start line and no snapshot: they were rotated away, an older "
+ + "version wrote the journal, or another program has rewritten it");
         } else {
             verdict = "SAME" + report.end().map(why -> " until " + why).orElse("");
         }

@@ -28,12 +28,17 @@ public final class JournalReader {
      * @throws IllegalArgumentException with the file and the line, when an event or an observation cannot be read
      */
     public static void read(Path directory, Consumer<JournalLine> into) throws IOException {
+read(directory, into, () -> {});
+}
+
+/** @param passedOver runs for each line that is cut off or damaged */
+static void read(Path directory, Consumer<JournalLine> into, Runnable passedOver) throws IOException {
         RecordReader values = new RecordReader();
         for (Path file : Files.isRegularFile(directory) ? List.of(directory) : JournalFiles.list(directory)) {
             forEachLine(file, (number, line, whole) -> {
                 Optional<JsonNode> tree = whole ? Line.parse(line) : Optional.empty();
                 try {
-                    tree.ifPresent(node -> into.accept(line(node, line, values)));
+                    tree.ifPresentOrElse(node -> into.accept(line(node, line, values)), passedOver);
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException(
                             file.getFileName() + " line " + number + ": " + e.getMessage(), e);

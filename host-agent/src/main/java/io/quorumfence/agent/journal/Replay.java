@@ -46,7 +46,7 @@ public final class Replay {
 
     /**
      * @param processes how many were replayed from their start or a snapshot on
-     * @param skipped lines that could not be replayed: before a start line, or behind a gap
+     * @param skipped lines that could not be replayed: damaged, before a start line, or behind a gap
      * @param difference the first one, with its place; the replay ended there
      * @param end why the last process was not replayed to its last line, though nothing differed
      */
@@ -67,7 +67,7 @@ public final class Replay {
      */
     public static Report of(Path journal, Consumer<Decision> into) throws IOException {
         Replay replay = new Replay(into);
-        JournalReader.read(journal, replay::take);
+        JournalReader.read(journal, replay::take, () -> replay.skipped++);
         return replay.report();
     }
 
