@@ -4,6 +4,7 @@ import re
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from threading import Event
 
 from cell import COORDINATORS, HOSTS, Cell, Figures, each, read, until
@@ -13,6 +14,8 @@ from guests import Guests, Places, names, uuid_of
 SURVIVORS = HOSTS[1:]
 # The default throttle for each destination.
 AT_ONCE = 10
+# The most deleted VMs that an agent keeps.
+TOMBSTONES = 1100
 # All coordinators ask for each VM, and all but one are refused so.
 RACES = {"permit-exists", "vm-seen-elsewhere", "host-alive"}
 
@@ -57,19 +60,28 @@ class Failovers:
         entry = self.deleted_entry("model")
         self.cell.keep_agents_down(True)
         for host in HOSTS:
-            folder = next((self.cell.lab / f"boxes/{host}/disk/var-lib-quorumfence/vm-catalog").glob("lab-*"))
+            folder = self.catalog(host)
             for name in names("gone", count):
                 (folder / f"vm-{uuid_of(name)}.json").write_text(
                     entry.replace(uuid_of("model"), uuid_of(name)).replace('"model"', f'"{name}"')
                     .replace("/model-", f"/{name}-"))
         self.cell.keep_agents_down(False)
+        restarted = time.monotonic()
         self.refill()
-        return {"deleted": count, "left": len(list(folder.glob("vm-*"))), **self.measure("deleted")}
+        figures = {"deleted": count, "left": self.entries("h3"), **self.measure("deleted")}
+        most = TOMBSTONES + len(HOSTS) * len(self.vms)
+        until("the agents forget deleted VMs", lambda: max(map(self.entries, SURVIVORS)) <= most, 300, 2)
+        return {**figures, "forgottenSeconds": round(time.monotonic() - restarted), "kept": self.entries("h3")}
+
+    def catalog(self, host: str) -> Path:
+        return next((self.cell.lab / f"boxes/{host}/disk/var-lib-quorumfence/vm-catalog").glob("lab-*"))
+
+    def entries(self, host: str) -> int:
+        return sum(name.startswith("vm-") for name in os.listdir(self.catalog(host)))
 
     def deleted_entry(self, name: str) -> str:
         """The last form of its file, which the agent may remove."""
-        folder = next((self.cell.lab / "boxes/h2/disk/var-lib-quorumfence/vm-catalog").glob("lab-*"))
-        file = folder / f"vm-{uuid_of(name)}.json"
+        file = self.catalog("h2") / f"vm-{uuid_of(name)}.json"
         self.guests.fill({"h2": [name]})
         until("the catalog has a new VM", file.exists, 30)
         self.guests.virsh({"h2": [name]}, "destroy {}", 1)

@@ -84,12 +84,13 @@ class Side:
     def play(self, parts: set[str], guests: Guests) -> None:
         options, cell = self.options, self.cell
 
-        def fill(count: int) -> bool:
-            return self.part("fill", lambda: guests.fill({host: names(host, count) for host in HOSTS}))
+        def fill(count: int, hosts: list[str] = HOSTS) -> bool:
+            return self.part("fill", lambda: guests.fill({host: names(host, count) for host in hosts}))
 
         if "hook" in parts and fill(9 if options.vms > 9 else 1):
             self.part("hook-few", lambda: costs.hook(cell, guests, "h1-vm001"))
-        if not fill(options.vms):
+        hosts = ["h2"] if parts == {"pacemaker"} else HOSTS
+        if not fill(options.vms, hosts):
             return
         failovers = Failovers(cell, guests, options.vms, options.jfr)
 

@@ -186,8 +186,8 @@ final class DeviceTrustAttacks {
                 last.membership(),
                 last.epoch(),
                 last.terms());
-        for (String plane : List.of("management", "storage")) {
-            cell.h(2).agent.offer(new PeerObservation.AckRequestArrived(new PlaneId(plane), late));
+        for (int copy = 0; copy < 2; copy++) {
+            cell.h(2).agent.offer(new PeerObservation.AckRequestArrived(new PlaneId("management"), late));
             cell.run(1_000);
         }
         mustAlert(cell, 2, false);
