@@ -91,7 +91,7 @@ public final class ReplayCommand implements Callable<Integer> {
                     + report.end()
                             .filter(why -> why.contains("snapshot"))
                             .orElse("the journal has no start line and no snapshot: they were rotated away, an older "
- + "version wrote the journal, or another program has rewritten it");
+                                    + "version wrote the journal, or another program has rewritten it");
         } else {
             verdict = "SAME" + report.end().map(why -> " until " + why).orElse("");
         }

@@ -28,11 +28,11 @@ public final class JournalReader {
      * @throws IllegalArgumentException with the file and the line, when an event or an observation cannot be read
      */
     public static void read(Path directory, Consumer<JournalLine> into) throws IOException {
-read(directory, into, () -> {});
-}
+        read(directory, into, () -> {});
+    }
 
-/** @param passedOver runs for each line that is cut off or damaged */
-static void read(Path directory, Consumer<JournalLine> into, Runnable passedOver) throws IOException {
+    /** @param passedOver runs for each line that is cut off or damaged */
+    static void read(Path directory, Consumer<JournalLine> into, Runnable passedOver) throws IOException {
         RecordReader values = new RecordReader();
         for (Path file : Files.isRegularFile(directory) ? List.of(directory) : JournalFiles.list(directory)) {
             forEachLine(file, (number, line, whole) -> {

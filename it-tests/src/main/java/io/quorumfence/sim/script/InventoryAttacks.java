@@ -47,6 +47,7 @@ final class InventoryAttacks {
                 attack("stopped-vm-started-twice", "two coordinators name two hosts", InventoryAttacks::twice),
                 attack("stopped-vm-start-unheard", "no peer has fetched the run", cell -> startUnheard(cell, false)),
                 attack("stopped-vm-edit-and-start-unheard", "nor the edit before it", cell -> startUnheard(cell, true)),
+                attack("stopped-vm-start-lost", "only the coordinator hears of the run", InventoryAttacks::startLost),
                 attack("stopped-vm-ran-unheard", "only a heartbeat tells of it", InventoryAttacks::ranUnheard));
     }
 
@@ -113,6 +114,17 @@ final class InventoryAttacks {
                 cell,
                 cell.recovery.startCoordinator().ask(wish(cell, VM, true, ANY, ANY)),
                 isEdited ? "catalog-behind" : "");
+    }
+
+    /** The request has succeeded, so the VM must not pass for stopped. */
+    private static void startLost(RecoveryStage cell) {
+        stop(cell);
+        cell.stage.part(1, 2, 1);
+        cell.stage.part(1, 3, 1);
+        mustEnd(cell, start(cell, VM, 1), "");
+        cell.stage.powerOff(1);
+        cell.run(REQUEST_MS);
+        cell.mustShow("held catalog-behind");
     }
 
     private static void hostErased(RecoveryStage cell) {

@@ -202,9 +202,11 @@ class ReplayTest {
         runAnIncident(42);
         Path file = files("h3").get(1);
         String text = Files.readString(file);
-Replay.Report whole = Replay.of(file, decision -> {});
-assertThat(whole.processes()).isEqualTo(1);
-assertThat(Replay.of(Files.writeString(file, text.strip()), any -> {}).skipped()).as("with its last line cut off").isEqualTo(whole.skipped() + 1);
+        Replay.Report whole = Replay.of(file, decision -> {});
+        assertThat(whole.processes()).isEqualTo(1);
+        assertThat(Replay.of(Files.writeString(file, text.strip()), any -> {}).skipped())
+                .as("with its last line cut off")
+                .isEqualTo(whole.skipped() + 1);
 
         Map.of(
                         text.replace("\"hookTrouble\":", "\"renamed\":"), "AgentContext has other fields",
