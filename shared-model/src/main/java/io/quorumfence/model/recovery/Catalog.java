@@ -375,7 +375,7 @@ public final class Catalog {
 
     /** Wakes this replica's readers for news that is kept elsewhere, and returns the sequence of that news. */
     public long advance() {
-        return ++sequence;
+        return sequence.next();
     }
 
     /** Tells this replica's readers how the inquiries on its host stand. */
