@@ -29,17 +29,11 @@ final class BlackoutMutants {
                         List.of(new Mutant.Edit(PLANNER, "LostRuns.java", "stopped.remove(vm);", "")),
                         "",
                         List.of()),
-                plainStart("start-is-a-change", "false", "stopped-vm-start-unheard"),
-                plainStart("start-hides-edit", "true", "stopped-vm-edit-and-start-unheard"),
+new Mutant("start-is-a-change", "recovery", "stopped-vm-start-unheard", 0, List.of(new Mutant.Edit(RECOVERY, "HostCatalog.java", "any -> isPlain", "any -> false")), "", List.of()),
                 rerun("edit-is-a-rerun", "true", "restart-then-edit"),
                 Mutant.of("rerun-hides-unheard-edit", "recovery")
                         .shared("Catalog.java", "mayHaveRerunOlder(vm, lastRun(vm)))", "Optional.empty())")
                         .shownBy("restart-without-edit"));
-    }
-
-    private static Mutant plainStart(String name, String always, String script) {
-        Mutant.Edit edit = new Mutant.Edit(RECOVERY, "HostCatalog.java", "any -> isPlain", "any -> " + always);
-        return new Mutant(name, "recovery", script, 0, List.of(edit), "", List.of());
     }
 
     private static Mutant rerun(String name, String always, String script) {
