@@ -29,7 +29,14 @@ final class BlackoutMutants {
                         List.of(new Mutant.Edit(PLANNER, "LostRuns.java", "stopped.remove(vm);", "")),
                         "",
                         List.of()),
-new Mutant("start-is-a-change", "recovery", "stopped-vm-start-unheard", 0, List.of(new Mutant.Edit(RECOVERY, "HostCatalog.java", "any -> isPlain", "any -> false")), "", List.of()),
+                new Mutant(
+                        "start-is-a-change",
+                        "recovery",
+                        "stopped-vm-start-unheard",
+                        0,
+                        List.of(new Mutant.Edit(RECOVERY, "HostCatalog.java", "any -> isPlain", "any -> false")),
+                        "",
+                        List.of()),
                 rerun("edit-is-a-rerun", "true", "restart-then-edit"),
                 Mutant.of("rerun-hides-unheard-edit", "recovery")
                         .shared("Catalog.java", "mayHaveRerunOlder(vm, lastRun(vm)))", "Optional.empty())")

@@ -15,32 +15,44 @@ import org.junit.jupiter.api.Test;
 
 /** Which starts of a stopped VM a host's beats name. */
 class StartMarksTest {
-private static final HostId H1 = new HostId("h1");
-private static final HostId H2 = new HostId("h2");
-private static final VmId VM = new VmId(new UUID(1, 1));
-private static final Definition DEFINITION = new Definition("<domain/>", "<domain/>", false);
+    private static final HostId H1 = new HostId("h1");
+    private static final HostId H2 = new HostId("h2");
+    private static final VmId VM = new VmId(new UUID(1, 1));
+    private static final Definition DEFINITION = new Definition("<domain/>", "<domain/>", false);
 
-private final HostCatalog catalog = new HostCatalog(H1, List.of(H2));
+    private final HostCatalog catalog = new HostCatalog(H1, List.of(H2));
 
-private void define(HostId host, String digest) {
-Machine machine = new Machine(host, digest, List.of(), false, false, null, false, List.of());
-var content = new StoredCopies.Content(StoredVm.Presence.COMPLETE, VmProfile.plain("vm", 1), machine, DEFINITION);
-catalog.copies().replace(VM, 0, content, List.of());
-}
+    private void define(HostId host, String digest) {
+        Machine machine = new Machine(host, digest, List.of(), false, false, null, false, List.of());
+        var content =
+                new StoredCopies.Content(StoredVm.Presence.COMPLETE, VmProfile.plain("vm", 1), machine, DEFINITION);
+        catalog.copies().replace(VM, 0, content, List.of());
+    }
 
-private boolean isStartNamed() {
-StoredVm.Copy copy = catalog.copies().own(VM).orElseThrow();
-VmEntry run = StoredVm.entry(VM, copy, VmEntry.State.RUNNING);
-catalog.startedFrom(VM, copy, () -> catalog.publishRun(run, DEFINITION));
-return !catalog.marks().newest().isEmpty();
-}
+    private boolean isStartNamed() {
+        StoredVm.Copy copy = catalog.copies().own(VM).orElseThrow();
+        VmEntry run = StoredVm.entry(VM, copy, VmEntry.State.RUNNING);
+        catalog.startedFrom(VM, copy, () -> catalog.publishRun(run, DEFINITION));
+        return !catalog.marks().newest().isEmpty();
+    }
 
-@Test
-void namesNoUnchangedStart() { define(H1, "a"); assertThat(isStartNamed()).isFalse(); }
+    @Test
+    void namesNoUnchangedStart() {
+        define(H1, "a");
+        assertThat(isStartNamed()).isFalse();
+    }
 
-@Test
-void namesAStartAfterAnEditThatAPeerLacks() { define(H1, "a"); define(H1, "b"); assertThat(isStartNamed()).isTrue(); }
+    @Test
+    void namesAStartAfterAnEditThatAPeerLacks() {
+        define(H1, "a");
+        define(H1, "b");
+        assertThat(isStartNamed()).isTrue();
+    }
 
-@Test
-void namesAStartThatChoosesAmongCopies() { define(H1, "a"); define(H2, "b"); assertThat(isStartNamed()).isTrue(); }
+    @Test
+    void namesAStartThatChoosesAmongCopies() {
+        define(H1, "a");
+        define(H2, "b");
+        assertThat(isStartNamed()).isTrue();
+    }
 }
