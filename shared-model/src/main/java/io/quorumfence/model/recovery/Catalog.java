@@ -394,7 +394,7 @@ public final class Catalog {
         Optional.ofNullable(changes.sync()).ifPresent(this::merge);
     }
 
-    /** Takes the policies, drains and origins, but not those of the forgotten VMs that {@link Tombstones#admit} has named. */
+    /** Takes the policies, drains and origins, except of the forgotten VMs that {@link Tombstones#admit} names. */
     public void mergeSettings(Changes changes, Set<VmId> over) {
         Set<VmId> gone = over.stream()
                 .filter(vm -> !knows(vm))
