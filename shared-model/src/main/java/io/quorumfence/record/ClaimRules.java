@@ -10,6 +10,7 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
+import io.quorumfence.model.ShutdownProof;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.StartRefusal;
@@ -196,10 +197,7 @@ final class ClaimRules {
         }
         CellRecord.Draft draft = record.draft();
         Claim own = Claim.ownWord(
-                new FenceToken(draft.takeNumber()),
-                host,
-                wish.life(),
-                new Proof(Rung.HOST_SAYS, ProofLevel.VMS_GONE, host + " was shut down without a VM"));
+                new FenceToken(draft.takeNumber()), host, wish.life(), ShutdownProof.of(host, wish.cellOrder()));
         draft.add(own);
         MoveRules.leave(own, record, draft);
         return new Applied(draft.next());

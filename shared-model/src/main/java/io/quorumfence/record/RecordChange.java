@@ -7,6 +7,7 @@ import io.quorumfence.model.Proof;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -219,7 +220,11 @@ public sealed interface RecordChange {
     }
 
     /** A host that is shut down says that this life has ended: it has latched, and has no VM (decision 0202). */
-    record SayEnded(HostId host, Incarnation life) implements RecordChange {
+    record SayEnded(HostId host, Incarnation life, Optional<Long> cellOrder) implements RecordChange {
+        public SayEnded(HostId host, Incarnation life) {
+            this(host, life, Optional.empty());
+        }
+
         @Override
         public ChangeResult applyTo(CellRecord record) {
             return ClaimRules.ended(this, record);

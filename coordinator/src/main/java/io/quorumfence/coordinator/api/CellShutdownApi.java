@@ -1,33 +1,25 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.Stops;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.Stopping;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
-import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.StopCalls.CellOrder;
 import io.quorumfence.model.recovery.VmEntry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.RoutingContext;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The routes that shut the cell down. Belongs to the gate's loop. */
 final class CellShutdownApi {
@@ -131,5 +123,4 @@ final class CellShutdownApi {
                 ? Future.succeededFuture()
                 : vertx.timer(LOOK_MS).compose(later -> reported(vertx, planner, order, looks - 1));
     }
-
 }

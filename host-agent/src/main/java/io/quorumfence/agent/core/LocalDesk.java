@@ -48,8 +48,8 @@ final class LocalDesk {
             s.policy.filterClosed(true);
         } else if (observation instanceof LocalObservation.AgedClaimsLoaded loaded) {
             s.replica.agedLoaded(loaded.claims());
-        } else if (observation instanceof LocalObservation.GoingDown) {
-            s.local.shutDown();
+        } else if (observation instanceof LocalObservation.GoingDown down) {
+            s.local.shutDown(down.cellOrder());
         } else if (observation instanceof LocalObservation.Ticked) {
             s.witness.progress(nowNs, out);
             s.replica.storeAged(nowNs, out);

@@ -36,7 +36,7 @@ final class OrderlyEnd {
         try {
             // Once the host has left, a VM whose save is not known would be booted elsewhere.
             recovery.awaitPublished(PUBLISH_MS);
-            agent.offer(new LocalObservation.GoingDown());
+            agent.offer(new LocalObservation.GoingDown(recovery.cellOrder()));
             for (long ms = 0; ms < GO_DOWN_MS && !AgentFacts.isDown(agent.state()); ms += LOOK_MS) {
                 Thread.sleep(LOOK_MS);
             }

@@ -10,6 +10,7 @@ import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.ShutdownBinding;
 import io.quorumfence.agent.recovery.core.StartStep;
 import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.core.step.HostInput;
@@ -21,6 +22,7 @@ import io.quorumfence.agent.recovery.host.StartCheck;
 import io.quorumfence.agent.recovery.host.StartImages;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
@@ -159,6 +161,17 @@ public final class RecoveryAgent {
                     migrator.inherit());
         });
         runner.run(HostCommand.Stops.class, threads, it -> ReplicaFiles.write(stops, it));
+        // In a directory of its own, because it is written while the catalog's files are.
+        Path shutdown = spec.catalog().resolve("shutdown");
+        Path binding = shutdown.resolve("binding");
+        runner.serve(
+                HostCommand.LoadBinding.class,
+                threads,
+                any -> ReplicaFiles.load(binding, ShutdownBinding.Memory.class));
+        runner.run(HostCommand.SaveBinding.class, threads, it -> {
+            DurableFiles.privateDirectory(shutdown);
+            ReplicaFiles.write(binding, it.memory());
+        });
         runner.serve(HostCommand.ListCatalog.class, threads, any -> ReplicaFiles.listCatalog(spec.catalog()));
         runner.serve(HostCommand.LoadCatalog.class, threads, it -> ReplicaFiles.loadCatalog(spec.catalog(), it));
         runner.run(HostCommand.SaveCatalog.class, threads, it -> ReplicaFiles.saveCatalog(spec.catalog(), it));
@@ -205,31 +218,35 @@ public final class RecoveryAgent {
         return runner.published().marks();
     }
 
+    /** The revision of the order to shut the cell down that this host obeys. Does not block. */
+    public Optional<Long> cellOrder() {
+        return runner.published().cellOrder();
+    }
+
     /** Takes what a host's beat says about its catalog. Does not block. */
     public void heard(HostId host, BeatMarks marks) {
         runner.heard(host, marks);
     }
 
-    /** Refuses a start from a definition that is out of date. May block for some seconds after the agent's start. */
+    /** Refuses an outdated definition, and a start in a cell that is off. May block for seconds in a new agent. */
     public Optional<ReplyCommand> refusal(RequestObservation.StartAsked asked) {
         HostInput.Admission answer = runner.<HostInput.Admission>ask(
                         caller -> new HostInput.StartAsked(asked.vm(), asked.incoming(), caller))
                 .join();
         if (answer.refusal().isPresent()) {
-            return refusal(
-                    asked, HostRefusal.DEFINITION_SUPERSEDED, answer.refusal().get());
+            return refusal(asked, answer.code(), answer.refusal().get());
         }
         try {
             hypervisor.installFirmware(asked.vm(), answer.firmware());
             return Optional.empty();
         } catch (IOException e) {
             String why = "its UEFI variables or TPM state cannot be put in place: " + e.getMessage();
-            return refusal(asked, HostRefusal.FIRMWARE_STATE, why);
+            return refusal(asked, HostRefusal.FIRMWARE_STATE.code(), why);
         }
     }
 
-    private static Optional<ReplyCommand> refusal(RequestObservation.StartAsked asked, HostRefusal code, String why) {
-        return Optional.of(new ReplyCommand.ReplyRefused(asked.reply(), code.code(), why, false));
+    private static Optional<ReplyCommand> refusal(RequestObservation.StartAsked asked, String code, String why) {
+        return Optional.of(new ReplyCommand.ReplyRefused(asked.reply(), code, why, false));
     }
 
     /** Refuses a start on another VM's disk, while this agent keeps the catalog. */

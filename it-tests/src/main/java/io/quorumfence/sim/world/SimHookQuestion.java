@@ -60,7 +60,7 @@ final class SimHookQuestion {
             if (answer.refusal().isEmpty() && isFirst && !isOver) {
                 recovery.domains(host).passedGuard(vm);
             }
-            end(answer.refusal().map(why -> "definition-superseded: " + why));
+            end(answer.refusal().map(why -> answer.code() + ": " + why));
         }));
     }
 

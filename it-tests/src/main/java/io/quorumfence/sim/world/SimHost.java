@@ -14,6 +14,7 @@ import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.record.CellRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -311,7 +312,9 @@ public final class SimHost {
     public void goDown() {
         note("is shut down");
         tmpfs.isShuttingDown = true;
-        agent.offer(new LocalObservation.GoingDown());
+        agent.offer(new LocalObservation.GoingDown(Optional.ofNullable(cell.recovery)
+                .flatMap(recovery -> recovery.agent(this).present())
+                .flatMap(process -> process.steps.published().cellOrder())));
     }
 
     /** Shut down in order: its agent has a while to say so, and then the power is off for as long as given. */

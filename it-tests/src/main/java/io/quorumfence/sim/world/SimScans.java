@@ -123,6 +123,8 @@ final class SimScans {
         Hypervisor.End end = how == VmEntry.State.CRASHED ? Hypervisor.End.CRASHED : Hypervisor.End.STOPPED;
         if (how == VmEntry.State.STOPPED && domains.movedAway.contains(vm)) {
             end = Hypervisor.End.MOVED;
+        } else if (how == VmEntry.State.STOPPED && !host.vms.shutDownByGuest.contains(vm)) {
+            end = Hypervisor.End.DESTROYED;
         }
         return new Scan.Ending(
                 Optional.of(end).filter(any -> how != VmEntry.State.VANISHED), isLost && !shutsDown, shutsDown);

@@ -1,11 +1,14 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.recovery.core.GuestStops;
+import io.quorumfence.agent.recovery.core.ShutdownBinding;
 import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -34,6 +37,7 @@ public final class SimStops {
     private record Saved(UUID bootId, HostCommand.Stops stops) {}
 
     private final SimRecovery recovery;
+    private final Map<HostId, ShutdownBinding.Memory> bindings = new HashMap<>();
     private final Map<HostId, Saved> saved = new HashMap<>();
 
     SimStops(SimRecovery recovery) {
@@ -50,6 +54,8 @@ public final class SimStops {
     void serve(SimRecoveryProcess process) {
         SimHost host = process.host;
         process.run(HostCommand.Stops.class, stops -> saved.put(host.id, new Saved(host.bootId, stops)));
+        process.answer(HostCommand.LoadBinding.class, any -> Optional.ofNullable(bindings.get(host.id)));
+        process.run(HostCommand.SaveBinding.class, it -> bindings.put(host.id, it.memory()));
         process.run(HostCommand.PowerOff.class, any -> powerOff.accept(host));
         process.run(HostCommand.StopGuest.class, it -> {
             if (!host.vms.libvirtHangs) {
@@ -93,7 +99,7 @@ public final class SimStops {
             if (byOwner) {
                 host.vms.stop(step.vm());
             } else {
-                host.vms.stopForRestart(step.vm());
+                host.vms.stopForRestart(step.vm(), step.means() == Hypervisor.StopMeans.DESTROY);
             }
         }
     }

@@ -6,6 +6,7 @@ import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +71,9 @@ public final class SimVms {
 
     /** Why each VM last ended, as the recovery catalog would name it. */
     private final Map<VmId, VmEntry.State> ends = new HashMap<>();
+
+    /** The VMs whose latest stop was their guest's answer to the power button. Every other stop is a destroy. */
+    final Set<VmId> shutDownByGuest = new HashSet<>();
 
     SimVms(SimHost host) {
         this.host = host;
@@ -299,6 +303,7 @@ public final class SimVms {
 
     /** The guest shuts itself down, or its management program stops it. */
     public void stop(VmId vm) {
+        shutDownByGuest.remove(vm);
         if (isRunning(vm) && !isArriving(vm) && !isHandedOver(vm) && !host.tmpfs.isShuttingDown) {
             host.cell.oracle.fates.stoppedByOwner(vm);
             events.stoppedByOwner(vm);
@@ -317,7 +322,12 @@ public final class SimVms {
     }
 
     /** Recovery stops it, which libvirt reports like an owner's stop. */
-    void stopForRestart(VmId vm) {
+    void stopForRestart(VmId vm, boolean byForce) {
+        if (byForce) {
+            shutDownByGuest.remove(vm);
+        } else {
+            shutDownByGuest.add(vm);
+        }
         end(vm, VmEntry.State.STOPPED);
     }
 

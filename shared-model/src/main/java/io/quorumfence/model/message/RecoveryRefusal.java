@@ -161,6 +161,10 @@ public enum RecoveryRefusal implements RefusalCode {
             "cell-shutdown",
             "The cell is being shut down.",
             "No action is needed. Until the hosts power off, qf cell shutdown --cancel ends it."),
+    CELL_OFF(
+            "cell-off",
+            "The cell was shut down, and no host that powered off for that has booted again.",
+            "Power those hosts on, or run qf cell shutdown --cancel. qf vm start VM starts one VM."),
     CELL_STARTING(
             "cell-starting",
             "The cell was shut down, and the VM's host gets 2 minutes to boot.",

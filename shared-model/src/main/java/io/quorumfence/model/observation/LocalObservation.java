@@ -21,7 +21,12 @@ public sealed interface LocalObservation extends Observation {
     record Leaving() implements LocalObservation {}
 
     /** The host is being shut down: this life has no successor in this boot, unless somebody begins one. */
-    record GoingDown() implements LocalObservation {}
+    record GoingDown(Optional<Long> cellOrder) implements LocalObservation {
+        /** Not as a part of a shutdown of the cell. */
+        public GoingDown() {
+            this(Optional.empty());
+        }
+    }
 
     /**
      * The VMs on this host, libvirt's word and the process table's together.

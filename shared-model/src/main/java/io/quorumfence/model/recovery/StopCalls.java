@@ -67,6 +67,11 @@ public final class StopCalls {
                     revision, hosts, deadlineMs, Math.max(-DEADLINE_MAX_MS, Math.min(ms, deadlineMs)), cancelled, by);
         }
 
+        /** Says that the orders up to this one bind nobody any more. It is for no boot, so it stops no shutdown. */
+        public static CellOrder over(long revision) {
+            return new CellOrder(revision, List.of(), 0, 0, true, "recovery");
+        }
+
         public CellOrder cancellation() {
             return new CellOrder(revision, hosts, deadlineMs, leftMs, true, by);
         }
@@ -80,9 +85,20 @@ public final class StopCalls {
      *
      * @param cell the latest order for this boot, if there was one
      * @param powersOff the agent has asked systemd to power the host off
+     * @param over the revision of the latest order that binds nobody any more; null from an agent before 0.6
+     * @param retried the VMs that an operator wants restarted although a shutdown of the cell binds this host
      */
     public record Progress(
-            UUID bootId, List<Asked> guests, @Nullable CellOrder cell, boolean powersOff) {}
+            UUID bootId,
+            List<Asked> guests,
+            @Nullable CellOrder cell,
+            boolean powersOff,
+            @Nullable Long over,
+            @Nullable List<VmId> retried) {
+        public Progress(UUID bootId, List<Asked> guests, @Nullable CellOrder cell, boolean powersOff) {
+            this(bootId, guests, cell, powersOff, null, null);
+        }
+    }
 
     /**
      * A guest that still runs after an order to stop it.

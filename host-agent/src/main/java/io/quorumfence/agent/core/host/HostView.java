@@ -2,6 +2,7 @@ package io.quorumfence.agent.core.host;
 
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Read access to this host's incarnation and its phase. */
@@ -23,6 +24,11 @@ public interface HostView {
 
     /** Whether the host is being shut down, and no VM can start behind the agent's back. */
     boolean goesDown();
+
+    /** The revision of the order to shut the cell down, if the host goes down for that. */
+    default Optional<Long> cellOrder() {
+        return Optional.empty();
+    }
 
     /** Since when this process has taken its steps without a pause. */
     long awakeSinceNs();

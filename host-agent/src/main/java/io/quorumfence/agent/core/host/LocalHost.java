@@ -5,6 +5,7 @@ import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** This host's incarnation and its phase. Only the membership begins an incarnation, and only the latch ends one. */
@@ -21,6 +22,8 @@ public final class LocalHost implements HostView {
 
     /** The host is being shut down, and nothing can start on it behind its agent's back. */
     private boolean goesDown;
+
+    private Optional<Long> cellOrder = Optional.empty();
 
     private LocalHost(AgentContext context, Awake awake) {
         timing = context.timing();
@@ -40,6 +43,7 @@ public final class LocalHost implements HostView {
         twin.phase = phase;
         twin.life = life;
         twin.goesDown = goesDown;
+        twin.cellOrder = cellOrder;
         return twin;
     }
 
@@ -123,5 +127,16 @@ public final class LocalHost implements HostView {
     /** The host is being shut down. That counts only where no VM can start behind the agent's back. */
     public void shutDown() {
         goesDown = context.asksForEachStart();
+    }
+
+    /** The same, perhaps by an order to shut the cell down. */
+    public void shutDown(Optional<Long> order) {
+        shutDown();
+        cellOrder = order;
+    }
+
+    @Override
+    public Optional<Long> cellOrder() {
+        return cellOrder;
     }
 }

@@ -291,7 +291,7 @@ public final class Membership {
         // In this boot it is the life that the record knows, also where the next one was refused.
         Incarnation life = reborn ? next : entry.incarnation();
         RecordChange change = down
-                ? new RecordChange.SayEnded(context.self(), life)
+                ? new RecordChange.SayEnded(context.self(), life, local.cellOrder())
                 : new RecordChange.TakeLeave(context.self(), life);
         replica.submit(change, new MemberRequest.LeaveWanted(), nowNs);
     }

@@ -23,7 +23,7 @@ public final class CellShutdown {
     private static final long LATEST_NS = TimeUnit.MILLISECONDS.toNanos(StopCalls.POWER_OFF_MS);
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** If the host has not begun to power off this long after it should have, it takes VMs again. */
+    /** If the host has not begun to power off this long after it should have, it drops the order. */
     private static final long GIVE_UP_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** The latest order, with its deadline on the monotonic clock. */
@@ -34,6 +34,7 @@ public final class CellShutdown {
     private final VmTracker tracker;
     private final Jobs jobs;
     private final GuestStops stops;
+    private final ShutdownBinding binding;
     private @Nullable Taken taken;
     private boolean powersOff;
     private long busyNs;
@@ -46,12 +47,20 @@ public final class CellShutdown {
         this.tracker = tracker;
         this.jobs = jobs;
         this.stops = stops;
+        binding = new ShutdownBinding(self);
+    }
+
+    public ShutdownBinding binding() {
+        return binding;
     }
 
     /** A further order can shorten the deadline, and never extends it. */
     public Receipt order(CellOrder order, long nowNs) {
+        if (order.cancelled() && !powersOff) {
+            binding.end(order.revision());
+        }
         if (!isForThisBoot(order)) {
-            return new Receipt(false, "it has booted since the order was given");
+            return new Receipt(order.cancelled(), "it has booted since the order was given");
         }
         if (powersOff) {
             return new Receipt(!order.cancelled(), "it is already powering off");
@@ -74,7 +83,7 @@ public final class CellShutdown {
     public void adopt(Taken next, long nowNs) {
         if (isForThisBoot(next.order)) {
             if (next.order.cancelled() && isUnderWay()) {
-                stops.withdraw(StopCalls.Stop::destroys, nowNs);
+                stops.cancelCellShutdown(nowNs);
             }
             taken = next;
             powersOff = false;
@@ -139,7 +148,12 @@ public final class CellShutdown {
 
     public StopCalls.Progress progress(long nowNs) {
         return new StopCalls.Progress(
-                self.bootId(), stops.report(nowNs), taken == null ? null : left(taken, nowNs), powersOff);
+                self.bootId(),
+                stops.report(nowNs),
+                taken == null ? null : left(taken, nowNs),
+                powersOff,
+                binding.memory().over(),
+                binding.retried());
     }
 
     private static CellOrder left(Taken now, long nowNs) {

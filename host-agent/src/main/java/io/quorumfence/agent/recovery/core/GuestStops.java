@@ -28,7 +28,11 @@ public final class GuestStops {
     private static final long LATE_NS = TimeUnit.MINUTES.toNanos(30);
 
     /** An order in force. Its times are on the monotonic clock, which all processes of one boot share. */
-    public record Pending(Stop order, long begunNs, long deadlineNs) {}
+    public record Pending(Stop order, long begunNs, long deadlineNs) {
+        boolean isWithdrawn() {
+            return !order.destroys() && order.deadlineMs() == 0;
+        }
+    }
 
     /** One call to the hypervisor. The adapter gives its result to {@link #done}. */
     public record Step(VmId vm, long id, StopMeans means) {}
@@ -73,8 +77,19 @@ public final class GuestStops {
                 timed.deadlineNs);
     }
 
+    /** What an owner has ordered meanwhile stands, without the force that the cell's order has added to it. */
+    void cancelCellShutdown(long nowNs) {
+        withdraw(order -> order.destroys() && order.plan() != null, nowNs);
+        jobs.stopping.replaceAll((vm, stop) -> stop.order.destroys() && stop.order.deadlineMs() > 0
+                ? new Pending(
+                        new Stop(vm, stop.order.at(), stop.order.deadlineMs(), false, null),
+                        stop.begunNs,
+                        stop.deadlineNs)
+                : stop);
+    }
+
     /** Stops asking these guests. One that is already shutting down still gets its restart. */
-    void withdraw(Predicate<Stop> which, long nowNs) {
+    private void withdraw(Predicate<Stop> which, long nowNs) {
         jobs.stopping.replaceAll((vm, stop) -> which.test(stop.order)
                 ? new Pending(
                         new Stop(vm, stop.order.at(), 0, false, stop.order.plan()),
@@ -104,6 +119,7 @@ public final class GuestStops {
                         || (stop.order.plan() == null
                                 ? !isActive(stop, nowNs)
                                 : !isEmptied && nowNs - stop.deadlineNs > LATE_NS));
+        jobs.forced.retainAll(jobs.stopping.keySet());
         troubles.keySet().retainAll(jobs.stopping.keySet());
         notBeforeNs.values().removeIf(atNs -> nowNs >= atNs);
         jobs.asked.clear();
@@ -114,6 +130,9 @@ public final class GuestStops {
                 Step step = new Step(vm, stop.order.at().domainId(), means);
                 if (notBeforeNs.putIfAbsent(step, Long.MAX_VALUE) == null) {
                     steps.add(step);
+                    if (means == StopMeans.DESTROY) {
+                        jobs.forced.add(vm);
+                    }
                 }
             }
         });
@@ -129,6 +148,9 @@ public final class GuestStops {
     /** @param trouble the hypervisor's error; empty if there was none */
     public void done(Step step, String trouble, long nowNs) {
         notBeforeNs.put(step, nowNs + REPEAT_NS);
+        if (step.means == StopMeans.DESTROY && !trouble.isEmpty()) {
+            jobs.forced.remove(step.vm);
+        }
         // Many guests have no guest agent.
         if (step.means != StopMeans.GUEST_AGENT) {
             troubles.put(step.vm, trouble);
@@ -154,7 +176,7 @@ public final class GuestStops {
     /** Leaves out the orders that were withdrawn. */
     List<StopCalls.Asked> report(long nowNs) {
         return jobs.stopping.values().stream()
-                .filter(stop -> runs(stop.order) && (stop.order.destroys() || stop.order.deadlineMs() > 0))
+                .filter(stop -> runs(stop.order) && !stop.isWithdrawn())
                 .map(stop -> new StopCalls.Asked(
                         stop.order.vm(),
                         stop.order.plan() != null,

@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,13 @@ public final class HostShutdown {
 
     public boolean hasBegun() {
         return state != null;
+    }
+
+    /** The revision of the cell's order that this host obeys. A reboot obeys none: the host's return would end it. */
+    public Optional<Long> cellOrder() {
+        return Optional.ofNullable(cell.taken())
+                .filter(any -> cell.isUnderWay() && (state == null || state.powersOff()))
+                .map(taken -> taken.order().revision());
     }
 
     boolean isProceeding() {

@@ -19,6 +19,9 @@ final class Jobs {
     /** Those of {@link #stopping} that the agent has not given up asking. */
     final Set<VmId> asked = new HashSet<>();
 
+    /** Those of {@link #stopping} that the agent has begun to stop by force, unless that has failed. */
+    final Set<VmId> forced = new HashSet<>();
+
     private final Map<VmId, Long> endedNs = new HashMap<>();
 
     void ended(VmId vm, long nowNs) {

@@ -128,6 +128,9 @@ public final class RecoveryCore {
     /** Call it twice a second, also while the hypervisor does not answer. */
     public DueStops dueStops(Scan.Cell cell, long nowNs) {
         boolean powersOff = cellShutdown.step(cell, shutdown.hasBegun(), nowNs);
+        ShutdownBinding binding = cellShutdown.binding();
+        binding.observe(cell);
+        binding.powersOffFor(cellShutdown.needsHost() ? 0 : shutdown.cellOrder().orElse(0L));
         return new DueStops(stops.step(isShuttingDown() || catalog.entries().isDrained(self), nowNs), powersOff);
     }
 
@@ -362,6 +365,7 @@ public final class RecoveryCore {
     public void edit(RecoveryCalls.Edit edit, Scan.Cell cell) {
         cell.record().ifPresent(record -> catalog.recordIsAt(record.version()));
         edit.retries().forEach(vm -> acts.endWait(vm, cell));
+        cellShutdown.binding().retry(edit.retries(), cell);
         stops.retry(vm -> edit.retries().contains(vm)
                 || edit.drains().stream().anyMatch(drain -> drain.host().equals(self)));
         acts.operator(edit);
@@ -371,6 +375,13 @@ public final class RecoveryCore {
     public boolean dependsOnPeers(VmId vm) {
         return !jobs.starting.contains(vm)
                 && (stored.find(vm).isPresent() || (disks.admittedImages(vm).isPresent() && stored.mayHave(vm)));
+    }
+
+    /** Whether the hook must refuse to boot the VM. It cannot tell libvirt's autostart from an owner's start. */
+    public boolean staysOffWithCell(VmId vm, Scan.Cell cell) {
+        return !jobs.starting.contains(vm)
+                && !cell.ignores(vm)
+                && cellShutdown.binding().observe(cell);
     }
 
     /** Why the hook must refuse a start of the VM that recovery did not order. */

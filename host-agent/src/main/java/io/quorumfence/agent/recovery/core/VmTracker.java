@@ -248,7 +248,10 @@ final class VmTracker {
     /** The order under which this run has ended, even if its guest crashed on the way. */
     private Optional<StopCalls.Stop> orderOf(VmId vm, Scan scan, Jobs jobs) {
         Optional<Hypervisor.End> end = Optional.ofNullable(scan.ended().get(vm)).flatMap(Scan.Ending::end);
+        // A withdrawn order explains only what it may have set off. While one stands, a destroy just completes it.
+        boolean isByOwner = end.equals(Optional.of(Hypervisor.End.DESTROYED)) && !jobs.forced.contains(vm);
         return Optional.ofNullable(jobs.stopping.get(vm))
+                .filter(stop -> !(stop.isWithdrawn() && isByOwner))
                 .map(GuestStops.Pending::order)
                 .filter(order -> catalog.entries()
                         .vm(vm)

@@ -64,7 +64,8 @@ final class DomainEnds {
 
     private static Optional<End> ofWord(String reason) {
         return switch (reason) {
-            case "shutdown", "destroyed", "from_snapshot" -> Optional.of(End.STOPPED);
+            case "shutdown" -> Optional.of(End.STOPPED);
+            case "destroyed", "from_snapshot" -> Optional.of(End.DESTROYED);
             case "migrated", "saved" -> Optional.of(End.MOVED);
             case "crashed", "failed", "daemon" -> Optional.of(End.CRASHED);
             default -> Optional.empty();

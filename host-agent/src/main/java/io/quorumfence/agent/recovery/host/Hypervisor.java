@@ -176,11 +176,13 @@ public interface Hypervisor {
 
     /** Why a VM ended. */
     enum End {
-        /** Shut down or destroyed. */
+        /** Its guest has shut down. */
         STOPPED,
         /** Migrated or saved: its memory lives on elsewhere. */
         MOVED,
-        CRASHED
+        CRASHED,
+        /** Stopped by force, or reverted to a snapshot. */
+        DESTROYED
     }
 
     /** What brings a guest to its end. */

@@ -155,13 +155,14 @@ class LibvirtErrorsTest {
         Hypervisor hypervisor = new LibvirtHypervisor(BUILT_IN, false, () -> {});
         hypervisor.list();
         System.gc();
-        for (Hypervisor.End end : List.of(Hypervisor.End.STOPPED, Hypervisor.End.MOVED, Hypervisor.End.CRASHED)) {
+        for (Hypervisor.End end : Hypervisor.End.values()) {
             VmId vm = Libvirt.once(BUILT_IN, client -> {
                 Domain domain = client.domainCreateXML(
                         "<domain type='test'><name>brief</name><memory>8192</memory><os><type>hvm</type></os></domain>",
                         0);
                 switch (end) {
-                    case STOPPED -> domain.destroy();
+                    case STOPPED -> domain.shutdown();
+                    case DESTROYED -> domain.destroy();
                     case MOVED -> domain.save(dir.resolve("saved").toString());
                     case CRASHED -> domain.coreDump(dir.resolve("core").toString(), 1);
                 }

@@ -8,6 +8,7 @@ import io.quorumfence.agent.recovery.core.Guests;
 import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.HostChecks;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.ShutdownBinding;
 import io.quorumfence.agent.recovery.core.StartStep;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
@@ -153,6 +154,11 @@ public sealed interface HostCommand<R> {
     record Launch(long connection, Hypervisor.Launch launch) implements HostCommand<Long> {}
 
     record StopGuest(long connection, GuestStops.Step step) implements HostCommand<Done> {}
+
+    /** Reads what {@link SaveBinding} has put on the host's disk. */
+    record LoadBinding() implements HostCommand<Optional<ShutdownBinding.Memory>> {}
+
+    record SaveBinding(ShutdownBinding.Memory memory) implements HostCommand<Done> {}
 
     record PowerOff() implements HostCommand<Done> {}
 

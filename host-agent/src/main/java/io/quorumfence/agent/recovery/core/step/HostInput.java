@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
@@ -65,7 +66,11 @@ public sealed interface HostInput {
     record StartAsked(VmId vm, boolean incoming, Caller<Admission> caller) implements HostInput {}
 
     /** @param firmware to put in place before a start that is not refused */
-    record Admission(Optional<String> refusal, List<Definition.SealedFile> firmware) {}
+    record Admission(Optional<String> refusal, List<Definition.SealedFile> firmware, String code) {
+        public Admission(Optional<String> refusal, List<Definition.SealedFile> firmware) {
+            this(refusal, firmware, HostRefusal.DEFINITION_SUPERSEDED.code());
+        }
+    }
 
     /** The host shuts down, and waits until the answer comes. */
     record ShutdownAsked(boolean powersOff, Caller<HostCommand.Done> caller) implements HostInput {}

@@ -10,6 +10,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ActiveAlert;
 import io.quorumfence.model.message.AlertSubject;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.InventoryCalls;
@@ -56,8 +57,14 @@ public final class HostRecovery {
      *
      * @param marks what this host's beats shall say about its catalog
      * @param alerts those that this agent relays for coordinators, and its own
+     * @param cellOrder what the proof of this host's shutdown shall name
      */
-    public record Published(BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB) {}
+    public record Published(
+            BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB, Optional<Long> cellOrder) {
+        public Published(BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB) {
+            this(marks, alerts, commitLimitMiB, Optional.empty());
+        }
+    }
 
     private final HostId self;
     private final UUID bootId;
@@ -120,7 +127,8 @@ public final class HostRecovery {
                 marks,
                 Stream.concat(polledAlerts.standing(nowNs), ownAlerts.standing(nowNs))
                         .toList(),
-                commitLimitMiB);
+                commitLimitMiB,
+                core.shutdown().cellOrder());
     }
 
     public List<Route> routes() {
@@ -283,11 +291,19 @@ public final class HostRecovery {
                 asked.caller(),
                 this::hasPeersNews,
                 limitNs,
-                () -> agenda.reply(
-                        asked.caller(),
-                        new HostInput.Admission(
-                                core.startRefusal(vm, asked.incoming(), agenda.cell()),
-                                core.firmwareFor(vm, agenda.cell()))));
+                () -> agenda.reply(asked.caller(), admission(asked, agenda.cell())));
+    }
+
+    private HostInput.Admission admission(HostInput.StartAsked asked, Scan.Cell cell) {
+        Optional<String> outdated = core.startRefusal(asked.vm(), asked.incoming(), cell);
+        if (outdated.isEmpty() && isEnabled && !asked.incoming() && core.staysOffWithCell(asked.vm(), cell)) {
+            return new HostInput.Admission(
+                    Optional.of("the cell was shut down; power its other hosts on, run qf cell shutdown --cancel,"
+                            + " or use qf vm start"),
+                    List.of(),
+                    RecoveryRefusal.CELL_OFF.code());
+        }
+        return new HostInput.Admission(outdated, core.firmwareFor(asked.vm(), cell));
     }
 
     private Migration migration(RecoveryCalls.Migrate order) {

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.core.step;
 import io.quorumfence.agent.recovery.core.CellShutdown;
 import io.quorumfence.agent.recovery.core.GuestStops;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.ShutdownBinding;
 import io.quorumfence.agent.recovery.core.step.HostCommand.Stops;
 import io.quorumfence.agent.recovery.host.Hypervisor.StopMeans;
 import io.quorumfence.model.message.Phrases;
@@ -34,6 +35,27 @@ final class Stopping {
         core.stops().adopt(found.guests());
         Optional.ofNullable(found.cell()).ifPresent(cell -> core.cellShutdown().adopt(cell, agenda.nowNs));
         saved = found;
+        ShutdownBinding binding = core.cellShutdown().binding();
+        ShutdownBinding.Memory blank = binding.memory();
+        agenda.issue(
+                new HostCommand.LoadBinding(),
+                memory -> {
+                    memory.ifPresent(binding::recall);
+                    keep(binding, blank);
+                },
+                failure -> keep(binding, blank));
+    }
+
+    /** Nothing waits for this write, so that a disk that hangs cannot keep the host on. */
+    private void keep(ShutdownBinding binding, ShutdownBinding.Memory written) {
+        agenda.await(() -> !binding.memory().equals(written), Agenda.YEARS, () -> {
+            ShutdownBinding.Memory now = binding.memory();
+            agenda.attempt(new HostCommand.SaveBinding(now), failure -> {
+                failure.ifPresent(
+                        one -> agenda.warn("after a reboot, this host may take the cell for shut down: " + one.why()));
+                keep(binding, now);
+            });
+        });
     }
 
     void look() {
@@ -77,8 +99,8 @@ final class Stopping {
             agenda.issue(
                     new HostCommand.PowerOff(),
                     done -> {},
-                    failure -> agenda.warn("cannot power this host off: " + failure.why()
-                            + "; it takes VMs again if that lasts a minute"));
+                    failure -> agenda.warn(
+                            "cannot power this host off: " + failure.why() + "; it gives up if that lasts a minute"));
         }
     }
 
