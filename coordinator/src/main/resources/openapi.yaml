@@ -2466,7 +2466,7 @@ components:
         topic:
           type: object
           properties:
-            code: {type: string, description: "host-failed, host-shut-down, vms-down, vms-restarted, cell-unreachable, or an alert's"}
+            code: {type: string, description: "host-failed, host-shut-down, vms-down, vms-restarted, cell-unreachable, cell-shutdown, or an alert's"}
             incident: {type: string, description: "The incident's id, or empty"}
             severity: {type: string, description: "info, warning or critical"}
         content:

@@ -47,7 +47,8 @@ public record Notice(
     /**
      * What a series of messages is about.
      *
-     * @param code host-failed, host-shut-down, vms-down, vms-restarted, cell-unreachable, test, or an alert's code
+     * @param code host-failed, host-shut-down, vms-down, vms-restarted, cell-unreachable, cell-shutdown, test,
+     *     or an alert's code
      * @param incident the incident's id, or empty
      * @param severity info, warning or critical
      */

@@ -89,7 +89,7 @@ final class StopMutants {
                         "cancelled-shutdown-destroys",
                         AGENT,
                         "CellShutdown",
-                        "stops.withdraw(StopCalls.Stop::destroys, nowNs);",
+                        "stops.cancelCellShutdown(nowNs);",
                         "",
                         "cell-shutdown-cancelled"));
     }
@@ -128,7 +128,7 @@ final class StopMutants {
                         "cell-shutdown-alarms",
                         CORE,
                         "notify/Notifier",
-                        "now.cell().isOffOnPurpose()",
+                        "ShutdownDrafts.explains(draft, now)",
                         "false",
                         "cell-shutdown-is-quiet"),
                 of(

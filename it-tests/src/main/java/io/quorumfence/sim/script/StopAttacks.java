@@ -47,6 +47,10 @@ final class StopAttacks {
                 attack("stop-of-earlier-run", "an order arrives after a restart", StopAttacks::earlierRun),
                 attack("cell-shutdown-in-order", "a chain of VMs, and a host that stays dead", StopAttacks::inOrder),
                 attack("cell-shutdown-is-quiet", "a coordinator watches from outside", StopAttacks::quiet),
+                attack(
+                        "cell-start-tells-trouble",
+                        "a host fails while another is awaited",
+                        StopAttacks::troubleAtStart),
                 attack("cell-start-is-quiet", "a new coordinator starts the VMs", StopAttacks::quietStart),
                 attack("cell-shutdown-by-priority", "the VMs differ in priority", StopAttacks::byPriority),
                 attack("cell-shutdown-alone", "the coordinator dies, and an agent restarts", StopAttacks::alone),
@@ -137,11 +141,12 @@ final class StopAttacks {
         cell.run(20_000);
         shutDown();
         mustPowerOff(DEADLINE_MS);
+        mustHaveTold(reports, "the cell is being shut down");
         reports.skip(Duration.ofDays(2));
         cell.run(240_000);
         mustComeBackHome();
         cell.run(60_000);
-        must(alarms(reports).isEmpty(), "receivers are told: " + alarms(reports));
+        mustHaveTold(reports, "the cell is being shut down", "the cell is back");
     }
 
     /** The coordinators go down with their hosts, and know nothing of the shutdown afterwards. */
@@ -156,6 +161,33 @@ final class StopAttacks {
         SimReports reports = new SimReports(stage.cell, coordinator);
         cell.mustHaveStarted(3, 90_000);
         must(alarms(reports).isEmpty(), "receivers are told: " + alarms(reports));
+    }
+
+    /** The wait for h1 explains nothing about h2 and its VM. */
+    private void troubleAtStart() {
+        SimReports reports = new SimReports(stage.cell, coordinator);
+        cell.run(20_000);
+        shutDown();
+        mustPowerOff(DEADLINE_MS);
+        cell.h(2).powerOn();
+        cell.h(3).powerOn();
+        cell.mustHaveStarted(2, 50_000);
+        stage.powerOff(2);
+        cell.run(20_000);
+        cell.mustShow("waiting cell-starting");
+        must(
+                reports.notices.stream()
+                        .map(notice -> notice.topic().code())
+                        .distinct()
+                        .toList()
+                        .equals(List.of("cell-shutdown", "host-failed")),
+                "receivers are told: " + alarms(reports));
+    }
+
+    private void mustHaveTold(SimReports reports, String... titles) {
+        List<String> told =
+                reports.notices.stream().map(notice -> notice.content().title()).toList();
+        must(told.equals(List.of(titles)), "receivers are told: " + told);
     }
 
     static List<String> alarms(SimReports reports) {

@@ -190,10 +190,11 @@ public final class CellConditions {
                 .toList();
         List<VmCondition> all = List.copyOf(vms.values());
         CellHealth health = CellHealth.of(view, stall.without(raised), needingOperator(all));
+        Optional<String> shutdown = recovery.flatMap(planner -> Headlines.ofCellShutdown(planner, view));
         CellStatus status = new CellStatus(
                 view.state().cell().value(),
                 Health.valueOf(health.level().name()),
-                summary(view, damage, incidents, List.copyOf(hosts.values()), all),
+                summary(view, damage, shutdown, incidents, List.copyOf(hosts.values()), all),
                 incidents,
                 VmCounts.of(all),
                 needingAttention(all),
@@ -206,7 +207,8 @@ public final class CellConditions {
                 coordinators.count(outlook).orElse(null),
                 mode(recovery),
                 recovery.map(PlannedVms::migrations).orElse(List.of()));
-        return new CellPicture(view, status, health.problems(), hosts, vms, names, PlannedWork.stopped(catalog));
+        return new CellPicture(
+                view, status, health.problems(), hosts, vms, names, PlannedWork.stopped(catalog), shutdown);
     }
 
     /** Renews the VMs' states, and their incidents and runs, unless nothing has changed. */
@@ -250,12 +252,13 @@ public final class CellConditions {
     private List<String> summary(
             CellView view,
             List<Alert> damage,
+            Optional<String> shutdown,
             List<Incident> incidents,
             List<HostCondition> hosts,
             List<VmCondition> vms) {
         return Stream.of(
                         damage.stream().limit(1).map(Alert::text),
-                        Headlines.ofCellShutdown(vms).stream(),
+                        shutdown.stream(),
                         view.hold().text().stream(),
                         Headlines.summary(incidents, hosts, VmCounts.of(vms)).stream(),
                         Headlines.ofMigrations(vms).stream(),

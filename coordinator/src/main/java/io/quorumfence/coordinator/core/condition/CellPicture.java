@@ -9,6 +9,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.VmNames;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param hosts also those that were removed
  * @param vms all that are not stopped, by host and name
  * @param plannedStops the VMs that are down because they, their host or the cell was shut down in order
+ * @param shutdown what the status says of a shutdown of the cell that is under way or still binds; else empty
  */
 public record CellPicture(
         CellView view,
@@ -26,7 +28,19 @@ public record CellPicture(
         Map<HostId, HostCondition> hosts,
         Map<VmId, VmCondition> vms,
         VmNames names,
-        Set<String> plannedStops) {
+        Set<String> plannedStops,
+        Optional<String> shutdown) {
+    public CellPicture(
+            CellView view,
+            CellStatus status,
+            List<String> problems,
+            Map<HostId, HostCondition> hosts,
+            Map<VmId, VmCondition> vms,
+            VmNames names,
+            Set<String> plannedStops) {
+        this(view, status, problems, hosts, vms, names, plannedStops, Optional.empty());
+    }
+
     public CellPicture(
             CellView view,
             CellStatus status,

@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
 import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
+import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.Incident;
@@ -154,10 +155,11 @@ final class Headlines {
         return List.of(ofHosts + " " + (vms.total() == 0 ? "No host lists a running VM." : clauses.sentence()));
     }
 
-    static Optional<String> ofCellShutdown(List<VmCondition> vms) {
-        return Optional.of(RecoveryRefusal.CELL_SHUTDOWN)
-                .filter(why -> vms.stream().anyMatch(vm -> why.is(vm.code())))
-                .map(RecoveryRefusal::sentence);
+    static Optional<String> ofCellShutdown(Planner planner, CellView view) {
+        return planner.stops()
+                .cellOrder(view.nowNs())
+                .filter(order -> !order.cancelled())
+                .map(order -> RecoveryRefusal.CELL_SHUTDOWN.sentence() + " The order came from " + order.by() + ".");
     }
 
     /** Names the VMs whose migration makes the cell degraded. */

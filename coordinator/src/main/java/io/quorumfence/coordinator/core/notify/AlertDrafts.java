@@ -99,6 +99,7 @@ final class AlertDrafts {
             if (topic.incident().isEmpty()
                     && !topic.equals(VmDrafts.DOWN)
                     && !topic.equals(RestartDrafts.RESTARTED)
+                    && !topic.equals(ShutdownDrafts.SHUTDOWN)
                     && !byCode.containsKey(topic.code())
                     && isKnownOver(told.content().hosts(), now.cell())) {
                 drafts.add(now.over(
@@ -165,6 +166,14 @@ final class AlertDrafts {
             return MAINTENANCE;
         }
         return isAmong(OF_RESTARTS, code) || isAmong(OF_ABSENCE, code) ? RESTARTS : USUAL;
+    }
+
+    /** Whether hosts raise this alert just because they, their peers or the storages go off or come up. */
+    static boolean followsFromPowerDown(String code) {
+        return isAmong(OF_ABSENCE, code)
+                || (isAmong(OF_RESTARTS, code) && !AlertCode.RECEIVER_FAILING.is(code))
+                || AlertCode.STORAGE_LOST.is(code)
+                || AlertCode.HOST_OVERDUE.is(code);
     }
 
     private static String on(List<String> hosts) {

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param shuttingDown the hosts whose last answer announced a shutdown
  * @param unwritten the VMs that have just started, and have yet to complete a write
  * @param plannedStops as in {@link CellPicture}
+ * @param shutdown as in {@link CellPicture}
  */
 public record CellReport(
         List<Incident> incidents,
@@ -42,7 +43,20 @@ public record CellReport(
         List<Alert> alerts,
         Set<String> shuttingDown,
         Set<String> unwritten,
-        Set<String> plannedStops) {
+        Set<String> plannedStops,
+        Optional<String> shutdown) {
+    public CellReport(
+            List<Incident> incidents,
+            List<HostCondition> hosts,
+            Set<String> answering,
+            List<VmCondition> vms,
+            List<Alert> alerts,
+            Set<String> shuttingDown,
+            Set<String> unwritten,
+            Set<String> plannedStops) {
+        this(incidents, hosts, answering, vms, alerts, shuttingDown, unwritten, plannedStops, Optional.empty());
+    }
+
     public CellReport(
             List<Incident> incidents,
             List<HostCondition> hosts,
@@ -110,7 +124,8 @@ public record CellReport(
                         .filter(OwnVms.OwnVm::awaitsWrite)
                         .map(vm -> vm.vm().toString())
                         .collect(Collectors.toSet()),
-                picture.plannedStops());
+                picture.plannedStops(),
+                picture.shutdown());
     }
 
     /** A coordinator that is cut off would otherwise report all other hosts as failed. */
@@ -135,9 +150,10 @@ public record CellReport(
 
     /** From {@code qf cell shutdown} until the hosts have had their time to boot. */
     boolean isOffOnPurpose() {
-        return vms.stream()
-                .anyMatch(vm ->
-                        RecoveryRefusal.CELL_SHUTDOWN.is(vm.code()) || RecoveryRefusal.CELL_STARTING.is(vm.code()));
+        return shutdown.isPresent()
+                || vms.stream()
+                        .anyMatch(vm -> RecoveryRefusal.CELL_SHUTDOWN.is(vm.code())
+                                || RecoveryRefusal.CELL_STARTING.is(vm.code()));
     }
 
     Optional<HostCondition> host(String name) {

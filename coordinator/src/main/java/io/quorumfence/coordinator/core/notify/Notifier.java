@@ -173,7 +173,11 @@ public final class Notifier {
         for (Draft draft : drafts(new Moment(cell, log, clock, wallMs))) {
             List<String> receivers = receiversOf(draft.topic());
             if (!log.says(draft, receivers) && isDue(draft, waiting) && writes) {
-                writtenNs.put(log.append(draft, receivers, wallMs), awakeNs);
+                String id = log.append(draft, receivers, wallMs);
+                // This host may be off within seconds.
+                if (!draft.topic().equals(ShutdownDrafts.SHUTDOWN)) {
+                    writtenNs.put(id, awakeNs);
+                }
             }
         }
         waits = waiting;
@@ -198,9 +202,13 @@ public final class Notifier {
 
     private List<Draft> drafts(Moment now) {
         restarts.observe(now, awakeNs);
-        if (now.cell().isOffOnPurpose()) {
-            return List.of();
-        }
+        return Stream.concat(
+                        ShutdownDrafts.of(now).stream(),
+                        troubles(now).stream().filter(draft -> !ShutdownDrafts.explains(draft, now)))
+                .toList();
+    }
+
+    private List<Draft> troubles(Moment now) {
         if (!seesCell()) {
             return AlertDrafts.unreachable(self.coordinator(), now);
         }

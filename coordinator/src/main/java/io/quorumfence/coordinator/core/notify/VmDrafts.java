@@ -62,6 +62,9 @@ final class VmDrafts {
 
     /** A host that was shut down may have to be fenced first, and that can fail. Only a hold is meant to wait. */
     private static boolean isMissed(VmCondition vm, CellReport cell) {
+        if (cell.plannedStops().contains(vm.vm()) && cell.isOffOnPurpose()) {
+            return false;
+        }
         return isDown(vm)
                 || vm.state() == VmState.RESTARTING
                 || (!runs(vm) && cell.hasIncident(vm.host()) && !cell.isOnHold());
