@@ -714,7 +714,7 @@ paths:
       x-role: operate
       summary: End a shutdown of the cell, and start its VMs again
       description: |
-        Refused with cell-shutdown once the hosts are powering off.
+        Refused with cell-shutdown while the hosts are powering off. Afterwards it lets the hosts that missed the order start the VMs.
       parameters:
         - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
       requestBody:
@@ -1347,13 +1347,16 @@ components:
       required: [cell, state, remainingMs, running, missed]
       properties:
         cell: {$ref: "#/components/schemas/CellId"}
-        state: {type: string, enum: [none, stopping-guests, powering-off, cancelled]}
+        state:
+          type: string
+          enum: [none, stopping-guests, powering-off, "off", cancelled]
+          description: In the state off, only hosts that missed the order are on, and they start no VM
         remainingMs: {type: integer, format: int64, description: Until the remaining guests are stopped by force}
         running: {type: array, items: {type: string}, description: The names of the VMs that still run}
         missed:
           type: array
           items: {type: string}
-          description: The hosts that do not report the order and are not known to be down
+          description: The hosts that are not known to power off; after a cancellation, those that may still do so
     VmWithPolicy:
       type: object
       required: [vm]

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Inside a box: what quorumfence-drain and -down.service do at a reboot, with a stand-in for systemctl. Returns
-# when the agent has ended.
+# when the agent has ended. With the argument poweroff, it is a power-off.
 set -euo pipefail
 standin=/run/shutdown
 mkdir -p "$standin"
-printf '#!/bin/sh\n[ "$1" = show ] && exec cat /run/qf-lab/agent.pid\necho stopping\n' >"$standin/systemctl"
+printf '#!/bin/sh\n[ "$1" = show ] && exec cat /run/qf-lab/agent.pid\n[ "$1" = list-jobs ] && exec echo %s.target\necho stopping\n' \
+  "${1:-reboot}" >"$standin/systemctl"
 chmod 755 "$standin/systemctl"
 for script in qf-drain qf-down; do
   PATH=$standin:$PATH sh "$(dirname "$0")/../../../../packaging/bin/$script"

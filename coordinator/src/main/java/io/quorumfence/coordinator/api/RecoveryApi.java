@@ -85,10 +85,9 @@ public final class RecoveryApi {
                 router,
                 "/v1/vms/:vm/stop",
                 endpoints.inCell((request, view, loop) -> stops.destroyVm(request, view, loop, vm(request, loop))));
-        CellShutdownApi cell = new CellShutdownApi(gate);
-        router.get("/v1/shutdown").handler(Bodies.handler(endpoints.inAnyState(cell::showCell)));
-        Bodies.post(router, "/v1/shutdown", endpoints.inAnyState(cell::shutDownCell));
-        Bodies.post(router, "/v1/shutdown/cancel", endpoints.inAnyState(cell::cancel));
+        router.get("/v1/shutdown").handler(Bodies.handler(endpoints.inAnyState(CellShutdownApi::showCell)));
+        Bodies.post(router, "/v1/shutdown", endpoints.inAnyState(CellShutdownApi::shutDownCell));
+        Bodies.post(router, "/v1/shutdown/cancel", endpoints.inAnyState(CellShutdownApi::cancel));
     }
 
     /** A script may name a VM a moment after {@code virsh define}, before the catalog has it. */

@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "shutdown",
         description = "Shuts all guests down in reverse start order, then powers the hosts off. At power-on the"
-                + " VMs start again. Exit code 1 if a host has missed the order, 3 if it was refused or cancelled,"
-                + " 4 if it is still under way.")
+                + " VMs start again. Exit code 1 if a host was not reached or is rebooting, 3 if the order was"
+                + " refused or cancelled, 4 if it is still under way.")
 final class CellShutdownCommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -38,7 +38,7 @@ final class CellShutdownCommand implements Callable<Integer> {
             description = "do not ask")
     private boolean yes;
 
-    @Option(names = "--cancel", description = "end a shutdown whose hosts are still on, and start its VMs again")
+    @Option(names = "--cancel", description = "end a shutdown, and start its VMs on the hosts that are on")
     private boolean cancel;
 
     @Override

@@ -10,6 +10,7 @@ import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.core.status.RecordView.RecordHost;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.quorum.Quorum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -89,8 +90,9 @@ final class SilentHost {
         boolean stillAlive = sights.stream().anyMatch(SilentHost::saysStillAlive);
         if (timed.isPresent()) {
             long opensInMs = opensInMs(sights);
-            String when =
-                    opensInMs > 0 ? "its watchdog deadline is in " + opensInMs + " ms" : "the proof is being recorded";
+            String when = opensInMs > 0
+                    ? "its watchdog deadline is in " + opensInMs + " ms"
+                    : missingVotes(host, view).orElse("the proof is being recorded");
             return new NotYet(
                     Awaited.PROOF,
                     "host " + host + " is silent; " + doing + "; "
@@ -117,6 +119,20 @@ final class SilentHost {
                         .deadlineOf(Awaited.PROOF)
                         .orElse(view.nowNs() + leaseLeftNs(view, sights) + policy.sshNs()),
                 evidence);
+    }
+
+    private static Optional<String> missingVotes(HostId host, CellView view) {
+        List<HostAssessment> counted = view.assessments().stream()
+                .filter(one -> one.belongs() && !one.hasEnded())
+                .toList();
+        List<HostId> absent = counted.stream()
+                .filter(one -> !one.host().equals(host) && !one.canVote() && !one.votesByStandIn())
+                .map(HostAssessment::host)
+                .toList();
+        return absent.isEmpty() || counted.size() - 1 - absent.size() >= Quorum.blocking(counted.size())
+                ? Optional.empty()
+                : Optional.of("the proof lacks the " + Phrases.agreeing(absent.size(), "vote", "votes") + " of "
+                        + Phrases.some(absent));
     }
 
     private static Optional<String> suspension(HostId host, CellView view) {

@@ -27,10 +27,10 @@ public final class Stopping {
     /**
      * How far a shutdown of the cell has come.
      *
-     * @param state none, stopping-guests, powering-off or cancelled
+     * @param state none, stopping-guests, powering-off, off or cancelled
      * @param remainingMs until the remaining guests are stopped by force
      * @param running the names of the VMs that still run
-     * @param missed the hosts that do not report the order, and are not known to be down
+     * @param missed the hosts that are not known to power off; after a cancellation, those that may still do so
      */
     public record CellStop(String cell, String state, long remainingMs, List<String> running, List<String> missed) {}
 }

@@ -169,6 +169,21 @@ class GateFlowTest {
     }
 
     @Test
+    void namesTheVotesThatAProofLacks() {
+        bench.powerLost(300);
+        bench.suspectedByAll(2_400);
+        bench.h2.sees(bench.h1).aged(2_400L, 2_400L).suspected().time(true, "armed", 0L);
+        bench.h3.sees(bench.h1).aged(2_400L, 2_400L).suspected().time(true, "armed", 0L);
+        bench.runMs(500);
+        bench.ask();
+        assertThat(bench.text()).contains("the proof is being recorded");
+        bench.silent.add(bench.h3.id);
+        bench.h2.sees(bench.h3).aged(2_400L, 2_400L).suspected();
+        bench.runMs(500);
+        assertThat(bench.text()).contains("the proof lacks the vote of h3");
+    }
+
+    @Test
     void aBeatSeenAfterTheAskRefusesAndNamesTheWitness() {
         bench.silent.add(bench.h1.id);
         bench.ask();

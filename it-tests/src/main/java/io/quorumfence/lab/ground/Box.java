@@ -223,8 +223,13 @@ public final class Box implements Ground.Host {
 
     /** The agent is told so and ends; then the power is off. */
     public long shutDown() {
+        return shutDown("reboot");
+    }
+
+    /** @param target what systemd is heading for: reboot or poweroff */
+    public long shutDown(String target) {
         keepAgentDown(true);
-        inside("bash", scriptNamed("shutdown.sh")).within(POWER).check(name + " cannot be shut down");
+        inside("bash", scriptNamed("shutdown.sh"), target).within(POWER).check(name + " cannot be shut down");
         long at = powerOff();
         keepAgentDown(false);
         return at;

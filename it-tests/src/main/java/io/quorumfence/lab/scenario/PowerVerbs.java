@@ -16,6 +16,7 @@ final class PowerVerbs {
 
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("power-off", (value, cast) -> onHosts(value, cast, "power-off", Box::powerOff));
+        verbs.put("power-down", (value, cast) -> onHosts(value, cast, "power-down", box -> box.shutDown("poweroff")));
         verbs.put("shut-down", (value, cast) -> onHosts(value, cast, "shut-down", Box::shutDown));
         verbs.put("power-on", (value, cast) -> onHosts(value, cast, "power-on", stamped(Box::powerOn)));
         verbs.put("freeze", (value, cast) -> onHosts(value, cast, "freeze", stamped(Box::freeze)));

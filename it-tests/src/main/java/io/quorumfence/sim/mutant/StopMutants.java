@@ -11,7 +11,7 @@ final class StopMutants {
     private StopMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofGuests(), ofCell(), ofCoordinator())
+        return Stream.of(ofGuests(), ofCell(), ofMissedOrders(), ofCoordinator())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -92,6 +92,42 @@ final class StopMutants {
                         "stops.cancelCellShutdown(nowNs);",
                         "",
                         "cell-shutdown-cancelled"));
+    }
+
+    private static List<Mutant> ofMissedOrders() {
+        return List.of(
+                of("missed-shutdown-restarts", CORE, "recovery/Stops", "recorded > over", "false", "shutdown-undone"),
+                of(
+                        "missed-shutdown-autostarts",
+                        AGENT,
+                        "ShutdownBinding",
+                        "newest > over",
+                        "false",
+                        "shutdown-and-autostart"),
+                of(
+                        "reboot-ends-cell-shutdown",
+                        AGENT,
+                        "HostShutdown",
+                        "state == null || state.powersOff()",
+                        "true",
+                        "shutdown-in-reboot"),
+                of(
+                        "obeyed-shutdown-forgotten",
+                        AGENT,
+                        "ShutdownBinding",
+                        "saved.obeyed > 0",
+                        "false",
+                        "shutdown-one-stays-dead"),
+                of("cancellation-forgotten", AGENT, "ShutdownBinding", "saved.over", "0", "shutdown-overruled"),
+                of("shutdown-end-not-relayed", CORE, "recovery/Stops", "own < over", "false", "cancel-missed"),
+                of("cancelled-order-restarts", AGENT, "VmTracker", "stop.isWithdrawn()", "false", "cancel-lingers"),
+                of(
+                        "cancel-drops-owners-order",
+                        AGENT,
+                        "GuestStops",
+                        "order.destroys() && order.plan() != null",
+                        "order.destroys()",
+                        "cancel-spares-owner"));
     }
 
     private static List<Mutant> ofCoordinator() {

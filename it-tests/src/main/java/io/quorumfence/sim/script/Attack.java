@@ -95,6 +95,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 RecoveryAttacks.all(),
                 ReturnAttacks.all(),
                 StopAttacks.all(),
+                CellOffAttacks.all(),
                 MaintenanceAttacks.all(),
                 MigrationAttacks.all(),
                 PlacementAttacks.all(),

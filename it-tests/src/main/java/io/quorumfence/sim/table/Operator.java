@@ -123,7 +123,7 @@ final class Operator {
     /** No VM may run when the operator comes back to switch the hosts on. The VMs' downtime counts from that boot. */
     void shutDownCell() {
         qf(coordinator -> {
-            send(coordinator, coordinator.cellOrder(GUEST_DEADLINE_MS));
+            coordinator.shutDownCell(GUEST_DEADLINE_MS);
             site.vms.replaceWishes(Wish.RUNNING, Wish.NONE);
             site.after(CELL_OFF_SECONDS, () -> {
                 site.vms.noneMayRun();
@@ -136,14 +136,9 @@ final class Operator {
     /** Cancels while the guests of every host are still shutting down. */
     void cancelCellShutdown() {
         qf(coordinator -> {
-            StopCalls.CellOrder order = coordinator.cellOrder(GUEST_DEADLINE_MS);
-            send(coordinator, order);
-            site.after(6, () -> qf(next -> send(next, order.cancellation())));
+            coordinator.shutDownCell(GUEST_DEADLINE_MS);
+            site.after(6, () -> qf(SimPlanner::cancelCellShutdown));
         });
-    }
-
-    private static void send(SimPlanner coordinator, StopCalls.CellOrder order) {
-        coordinator.planner().reporting().forEach(host -> coordinator.send(host, order));
     }
 
     private void qf(Consumer<SimPlanner> command) {

@@ -10,6 +10,7 @@ import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.core.recovery.VmRequest;
+import io.quorumfence.coordinator.core.shutdown.CellShutdownCalls;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
@@ -155,8 +156,31 @@ public final class SimPlanner {
 
     /** What {@code qf cell shutdown} would send now. */
     public StopCalls.CellOrder cellOrder(long deadlineMs) {
-        return planner.stops()
-                .nextOrder(gate.facts(), deadlineMs, "operator", cell.time.nowNs() / SimCell.MILLI, gate.nowNs());
+        return ((CellShutdownCalls.Send) shutdownCalls().order(deadlineMs, "operator", wallMs())).order();
+    }
+
+    /** As {@code qf cell shutdown}. */
+    public void shutDownCell(long deadlineMs) {
+        sendIfDecided(shutdownCalls().order(deadlineMs, "operator", wallMs()));
+    }
+
+    /** As {@code qf cell shutdown --cancel}. */
+    public void cancelCellShutdown() {
+        sendIfDecided(shutdownCalls().cancel("operator", wallMs()));
+    }
+
+    public CellShutdownCalls shutdownCalls() {
+        return new CellShutdownCalls(view(), planner);
+    }
+
+    private void sendIfDecided(CellShutdownCalls.Decision decision) {
+        if (decision instanceof CellShutdownCalls.Send it) {
+            it.agents().forEach(host -> send(host, it.order()));
+        }
+    }
+
+    private long wallMs() {
+        return cell.time.nowNs() / SimCell.MILLI;
     }
 
     CellView view() {

@@ -159,7 +159,10 @@ final class Headlines {
         return planner.stops()
                 .cellOrder(view.nowNs())
                 .filter(order -> !order.cancelled())
-                .map(order -> RecoveryRefusal.CELL_SHUTDOWN.sentence() + " The order came from " + order.by() + ".");
+                .map(order -> RecoveryRefusal.CELL_SHUTDOWN.sentence() + " The order came from " + order.by() + ".")
+                .or(() -> Optional.of(RecoveryRefusal.CELL_OFF)
+                        .filter(any -> planner.stops().isCellOff())
+                        .map(why -> why.sentence() + " Until then no VM starts by itself. " + why.remedy()));
     }
 
     /** Names the VMs whose migration makes the cell degraded. */

@@ -48,6 +48,7 @@ final class VmConditions {
             RecoveryRefusal.RESTART_OFF.code(),
             RecoveryRefusal.MODE_MANUAL.code(),
             RecoveryRefusal.CELL_SHUTDOWN.code(),
+            RecoveryRefusal.CELL_OFF.code(),
             RecoveryRefusal.MAINTENANCE_STOP.code(),
             RecoveryRefusal.CLOUD_NO_HA.code(),
             StartRefusal.VM_NOT_PROTECTED.code());
@@ -323,6 +324,7 @@ final class VmConditions {
         if (outlook != null
                 && (staysDown(outlook)
                         || RecoveryRefusal.CELL_POWERING_DOWN.is(outlook.code())
+                        || RecoveryRefusal.CELL_OFF.is(outlook.code())
                         || RecoveryRefusal.CELL_SHUTDOWN.is(outlook.code()))) {
             return condition(vm, VmState.DOWN, host.host(), null, reasons.of(vm, outlook));
         }

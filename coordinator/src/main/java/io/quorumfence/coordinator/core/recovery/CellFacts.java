@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.ShutdownProof;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param returning VMs that are protected again as soon as every host knows it
  * @param removed hosts that have left the cell; they stay in {@code hosts} for the VMs that last ran there
  * @param onHold a host that answers is on hold, so links and storages are expected to fail and return
+ * @param cellOrder the latest order to shut the cell down that the proof of a member that is off names; 0 for none
  */
 public record CellFacts(
         Map<HostId, Host> hosts,
@@ -42,7 +44,20 @@ public record CellFacts(
         long storageLatencyMs,
         Set<HostId> removed,
         boolean onHold,
-        Set<VmId> returning) {
+        Set<VmId> returning,
+        long cellOrder) {
+    public CellFacts(
+            Map<HostId, Host> hosts,
+            List<PermitView> permits,
+            long newestPermit,
+            Set<VmId> ignored,
+            long storageLatencyMs,
+            Set<HostId> removed,
+            boolean onHold,
+            Set<VmId> returning) {
+        this(hosts, permits, newestPermit, ignored, storageLatencyMs, removed, onHold, returning, 0);
+    }
+
     /** A cell that has removed no host and is not on hold. */
     public CellFacts(
             Map<HostId, Host> hosts,
@@ -116,7 +131,12 @@ public record CellFacts(
                     record.exempt().stream()
                             .filter(one -> !one.vmClass().equals("ignore"))
                             .map(RecordView.Exempt::vm)
-                            .collect(Collectors.toSet()));
+                            .collect(Collectors.toSet()),
+                    view.assessments().stream()
+                            .flatMap(host -> host.proof().stream())
+                            .mapToLong(proof -> ShutdownProof.cellOrder(proof.evidence()))
+                            .max()
+                            .orElse(0));
         });
     }
 
@@ -136,7 +156,8 @@ public record CellFacts(
         left.put(
                 lost,
                 new Host(Health.GONE, host(lost).bootId(), false, host(lost).vms()));
-        return new CellFacts(left, List.of(), newestPermit, ignored, storageLatencyMs, removed, onHold, returning);
+        return new CellFacts(
+                left, List.of(), newestPermit, ignored, storageLatencyMs, removed, onHold, returning, cellOrder);
     }
 
     /** The latency differs in each status, and counts only from this limit on. */
@@ -149,7 +170,8 @@ public record CellFacts(
                 storageLatencyMs < limitMs ? 0 : storageLatencyMs,
                 Set.copyOf(removed),
                 onHold,
-                returning);
+                returning,
+                cellOrder);
     }
 
     boolean isCalm(RecoverySettings settings) {

@@ -36,7 +36,9 @@ final class RecoveryAlerts {
         Set<VmId> waiting = new HashSet<>();
         Set<VmId> atRisk = new HashSet<>();
         for (VmOutlook vm : pass.outlooks()) {
-            if (RecoveryRefusal.CELL_SHUTDOWN.is(vm.code()) || RecoveryRefusal.CELL_STARTING.is(vm.code())) {
+            if (RecoveryRefusal.CELL_SHUTDOWN.is(vm.code())
+                    || RecoveryRefusal.CELL_OFF.is(vm.code())
+                    || RecoveryRefusal.CELL_STARTING.is(vm.code())) {
                 continue;
             }
             AlertCode alert = switch (vm.phase()) {

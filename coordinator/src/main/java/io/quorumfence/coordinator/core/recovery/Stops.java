@@ -10,6 +10,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -36,6 +37,11 @@ public final class Stops {
     private final Map<HostId, Long> sentNs = new HashMap<>();
     private final PlannedWaits waits = new PlannedWaits();
 
+    /** The revisions of the latest order in the hosts' proofs, and of the latest that an agent knows to be over. */
+    private long recorded;
+
+    private long over;
+
     Stops() {}
 
     /** The last reports stay while no agent answers, which is how a cell that is off looks. */
@@ -44,6 +50,7 @@ public final class Stops {
         agents.values().removeIf(heard -> nowNs - heard.atNs() > FRESH_NS);
         if (progress != null) {
             agents.put(host, new Heard(progress, nowNs));
+            over = Math.max(over, Objects.requireNonNullElse(progress.over(), 0L));
         }
     }
 
@@ -60,6 +67,11 @@ public final class Stops {
                 .max(CellOrder.ORDER)
                 .filter(order -> !order.cancelled())
                 .isPresent();
+    }
+
+    /** Whether only hosts that missed a shutdown of the cell are on. An older agent could never say that it is over. */
+    public boolean isCellOff() {
+        return recorded > over && agents.values().stream().anyMatch(heard -> heard.progress.over() != null);
     }
 
     public boolean isPoweringOff() {
@@ -93,8 +105,11 @@ public final class Stops {
         facts.ifPresent(known -> boots.keySet().removeAll(known.removed()));
         Optional<CellOrder> before = cellOrder(nowNs);
         Optional<CellOrder> sooner = before.filter(order -> !order.cancelled() && order.leftMs() <= deadlineMs);
+        // A clock that has gone back must not give an order that is over already.
+        long latest = Math.max(
+                Math.max(recorded, over), before.map(CellOrder::revision).orElse(0L));
         return new CellOrder(
-                Math.max(wallMs, before.map(CellOrder::revision).orElse(0L) + 1),
+                Math.max(wallMs, latest + 1),
                 boots.entrySet().stream()
                         .map(host -> new StopCalls.Boot(host.getKey(), host.getValue()))
                         .toList(),
@@ -105,8 +120,23 @@ public final class Stops {
     }
 
     void observe(Pass pass) {
+        recorded = pass.facts.cellOrder();
+        sentNs.values().removeIf(atNs -> pass.nowNs - atNs > REPEAT_NS);
         cellOrder(pass.nowNs).ifPresent(order -> relay(pass, order));
-        waits.observe(pass, isCellShuttingDown());
+        agents.forEach((host, heard) -> {
+            Long own = heard.progress.over();
+            if (own != null && own < over && sentNs.putIfAbsent(host, pass.nowNs) == null) {
+                pass.commands.add(new RecoveryCommand.ShutDownCell(host, CellOrder.over(over)));
+            }
+        });
+        waits.observe(
+                pass,
+                isCellShuttingDown(),
+                isCellOff(),
+                agents.values().stream()
+                        .flatMap(heard -> Stream.ofNullable(heard.progress.retried()))
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     Optional<Decision.StayDown> plannedWait(Pass pass, VmEntry entry) {
@@ -114,7 +144,6 @@ public final class Stops {
     }
 
     private void relay(Pass pass, CellOrder order) {
-        sentNs.values().removeIf(atNs -> pass.nowNs - atNs > REPEAT_NS);
         agents.forEach((host, heard) -> {
             if (!has(heard, order)
                     && order.hosts().contains(new StopCalls.Boot(host, heard.progress.bootId()))

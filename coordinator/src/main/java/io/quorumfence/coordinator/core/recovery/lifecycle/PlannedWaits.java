@@ -25,20 +25,25 @@ public final class PlannedWaits {
 
     private final Set<VmId> retried = new HashSet<>();
     private boolean isCellStopping;
+    private boolean isCellOff;
 
-    public void observe(Pass pass, boolean isCellStopping) {
+    /** @param retriedWhileOff only these count while the cell is off: a VM's own mark may be older than the shutdown */
+    public void observe(Pass pass, boolean isCellStopping, boolean isCellOff, List<VmId> retriedWhileOff) {
+        this.isCellOff = isCellOff;
         this.isCellStopping = isCellStopping;
         List<VmEntry> down = pass.catalog.wanted().stream()
                 .filter(entry -> mayBeOff(pass, entry))
                 .toList();
-        if (isCellStopping || down.stream().noneMatch(PlannedStop.CELL_SHUTDOWN::marks)) {
+        if (isCellStopping || isCellOff || down.stream().noneMatch(PlannedStop.CELL_SHUTDOWN::marks)) {
             cellUpNs = OptionalLong.empty();
         } else if (cellUpNs.isEmpty()) {
             cellUpNs = OptionalLong.of(pass.nowNs);
         }
         retried.clear();
         down.stream()
-                .filter(entry -> PlannedStop.RETRIED.marks(entry) || PlannedStop.RESTART.marks(entry))
+                .filter(entry -> isCellOff
+                        ? retriedWhileOff.contains(entry.vm())
+                        : PlannedStop.RETRIED.marks(entry) || PlannedStop.RESTART.marks(entry))
                 .forEach(entry -> addWithItsOthers(pass, entry, retried));
     }
 
@@ -49,6 +54,18 @@ public final class PlannedWaits {
         }
         if (isCellStopping) {
             return park(entry, RecoveryRefusal.CELL_SHUTDOWN, "it starts again when the cell is powered on");
+        }
+        if (isCellOff) {
+            Set<VmId> asked = new HashSet<>(retried);
+            pass.requested
+                    .keySet()
+                    .forEach(vm -> pass.catalog.vm(vm).ifPresent(one -> addWithItsOthers(pass, one, asked)));
+            return asked.contains(entry.vm())
+                    ? Optional.empty()
+                    : park(
+                            entry,
+                            RecoveryRefusal.CELL_OFF,
+                            "the cell was shut down; it starts when a host boots that powered off for that");
         }
         if (PlannedStop.MAINTENANCE.marks(entry)) {
             return !pass.facts.removed().contains(host) && (pass.catalog.isDrained(host) || !isBack(pass, host))
