@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.model.Claim;
 import io.quorumfence.model.recovery.PlannedStop;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.StopCalls;
@@ -123,7 +124,12 @@ public final class CellShutdown {
         if (!jobs.starting.isEmpty() || catalog.entries().wanted().stream().anyMatch(runs)) {
             busyNs = nowNs;
         }
-        powersOff |= nowNs - busyNs >= (cell.anyArmed() ? DISARM_NS : SETTLE_NS) || nowNs - now.deadlineNs >= LATEST_NS;
+        // A host cannot record its shutdown while its claim on another is open.
+        boolean isNeeded = cell.anyArmed()
+                || cell.record().stream()
+                        .flatMap(record -> record.claims().stream())
+                        .anyMatch(Claim::isOpen);
+        powersOff |= nowNs - busyNs >= (isNeeded ? DISARM_NS : SETTLE_NS) || nowNs - now.deadlineNs >= LATEST_NS;
         if (!powersOff || hostShutsDown || nowNs < repeatNs) {
             return false;
         }
