@@ -33,7 +33,7 @@ final class CellShutdownApi {
                 view,
                 loop,
                 new CellShutdownCalls(view, loop.planner())
-                        .order(StopApi.deadlineMs(body), by(request, body.by()), System.currentTimeMillis()));
+                        .order(IntentApi.deadlineMs(body), by(request, body.by()), System.currentTimeMillis()));
     }
 
     static void cancel(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
@@ -70,13 +70,15 @@ final class CellShutdownApi {
                                 : Future.<Receipt>failedFuture(host + ": " + receipt.detail())))
                 .toList();
         if (receipts.isEmpty()) {
-            StopApi.unconfirmed("no agent answers").send(request);
+            RecoveryApi.unavailable("no agent confirmed the order: " + "no agent answers")
+                    .send(request);
             return;
         }
         Future.any(receipts)
                 .compose(taken -> reported(request.vertx(), loop.planner(), order, LOOKS))
                 .onSuccess(shown -> showCell(request, view, loop))
-                .onFailure(cause -> StopApi.unconfirmed(cause.getMessage()).send(request));
+                .onFailure(cause -> RecoveryApi.unavailable("no agent confirmed the order: " + cause.getMessage())
+                        .send(request));
     }
 
     private static Future<?> reported(Vertx vertx, Planner planner, CellOrder order, int looks) {
