@@ -3,7 +3,6 @@ package io.quorumfence.sim.table;
 import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.sim.table.VmLog.Wish;
