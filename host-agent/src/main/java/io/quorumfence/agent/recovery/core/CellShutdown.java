@@ -1,6 +1,5 @@
 package io.quorumfence.agent.recovery.core;
 
-import io.quorumfence.model.Claim;
 import io.quorumfence.model.recovery.PlannedStop;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.StopCalls;
@@ -124,12 +123,7 @@ public final class CellShutdown {
         if (!jobs.starting.isEmpty() || catalog.entries().wanted().stream().anyMatch(runs)) {
             busyNs = nowNs;
         }
-        // A host cannot record its shutdown while its claim on another is open.
-        boolean isNeeded = cell.anyArmed()
-                || cell.record().stream()
-                        .flatMap(record -> record.claims().stream())
-                        .anyMatch(Claim::isOpen);
-        powersOff |= nowNs - busyNs >= (isNeeded ? DISARM_NS : SETTLE_NS) || nowNs - now.deadlineNs >= LATEST_NS;
+        powersOff |= nowNs - busyNs >= (cell.anyArmed() ? DISARM_NS : SETTLE_NS) || nowNs - now.deadlineNs >= LATEST_NS;
         if (!powersOff || hostShutsDown || nowNs < repeatNs) {
             return false;
         }
