@@ -10,6 +10,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ActiveAlert;
 import io.quorumfence.model.message.AlertSubject;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.IntentBook;
@@ -57,8 +58,14 @@ public final class HostRecovery {
      *
      * @param marks what this host's beats shall say about its catalog
      * @param alerts those that this agent relays for coordinators, and its own
+     * @param cellOrder what the proof of this host's shutdown shall name
      */
-    public record Published(BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB) {}
+    public record Published(
+            BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB, Optional<Long> cellOrder) {
+        public Published(BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB) {
+            this(marks, alerts, commitLimitMiB, Optional.empty());
+        }
+    }
 
     private final HostId self;
     private final UUID bootId;
@@ -77,7 +84,9 @@ public final class HostRecovery {
     /** Kept apart from the polled ones, which may have the same code. */
     private final RecentAlerts ownAlerts = new RecentAlerts();
 
-    private Published published = new Published(BeatMarks.NONE, List.of(), Long.MAX_VALUE);
+    private BeatMarks marks = BeatMarks.NONE;
+private List<StatusMessage.Alert> alerts = List.of();
+private long commitLimitMiB = Long.MAX_VALUE;
     private boolean isEnabled;
     private boolean hasHeardMarks;
     private boolean isLoaded;
@@ -116,13 +125,13 @@ public final class HostRecovery {
     }
 
     public Published published() {
+
         if (polledAlerts.hasChanged(agenda.nowNs) || ownAlerts.hasChanged(agenda.nowNs)) {
-            List<StatusMessage.Alert> alerts = Stream.concat(
+            alerts = Stream.concat(
                             polledAlerts.standing(agenda.nowNs), ownAlerts.standing(agenda.nowNs))
                     .toList();
-            published = new Published(published.marks, alerts, published.commitLimitMiB);
-        }
-        return published;
+            }
+return new Published(marks, alerts, commitLimitMiB, core.shutdown().cellOrder());
     }
 
     public List<Route> routes() {
@@ -212,7 +221,7 @@ public final class HostRecovery {
 
     private void load(HostCommand.Inherited inherited) {
         Runnable mark =
-                () -> published = new Published(core.catalog().marks(), published.alerts, published.commitLimitMiB);
+                () -> marks = core.catalog().marks();
         stopping.adopt(inherited.stops());
         // The beats of this process replace those that had the marks.
         CatalogFiles files = new CatalogFiles(agenda, core);
@@ -283,11 +292,19 @@ public final class HostRecovery {
                 asked.caller(),
                 this::hasPeersNews,
                 limitNs,
-                () -> agenda.reply(
-                        asked.caller(),
-                        new HostInput.Admission(
-                                core.startRefusal(vm, asked.incoming(), agenda.cell()),
-                                core.firmwareFor(vm, agenda.cell()))));
+                () -> agenda.reply(asked.caller(), admission(asked, agenda.cell())));
+    }
+
+    private HostInput.Admission admission(HostInput.StartAsked asked, Scan.Cell cell) {
+        Optional<String> outdated = core.startRefusal(asked.vm(), asked.incoming(), cell);
+        if (outdated.isEmpty() && isEnabled && !asked.incoming() && core.staysOffWithCell(asked.vm(), cell)) {
+            return new HostInput.Admission(
+                    Optional.of("the cell was shut down; power its other hosts on, run qf cell shutdown --cancel,"
+                            + " or use qf vm start"),
+                    List.of(),
+                    RecoveryRefusal.CELL_OFF.code());
+        }
+        return new HostInput.Admission(outdated, core.firmwareFor(asked.vm(), cell));
     }
 
     private Migration migration(RecoveryCalls.Migrate order) {
@@ -333,7 +350,7 @@ public final class HostRecovery {
         accept(
                 RecoveryCalls.MEMORY,
                 RecoveryCalls.MemoryLimit.class,
-                limit -> published = new Published(published.marks, published.alerts, Math.max(0, limit.commitMiB())));
+                limit -> commitLimitMiB = Math.max(0, limit.commitMiB()));
     }
 
     private void serveMembers() {
