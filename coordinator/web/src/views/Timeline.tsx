@@ -22,7 +22,11 @@ export const KINDS: Record<string, [label: string, tone: Tone]> = {
     allow: ["permit", "plain"],
     refuse: ["refused", "bad"],
     cancelled: ["cancelled", "plain"],
-    "vm-ended": ["stopped", "bad"],
+    requested: ["asked", "plain"],
+    "request-failed": ["not done", "bad"],
+    "request-withdrawn": ["withdrawn", "plain"],
+    "vm-stopped": ["stopped", "plain"],
+    "vm-ended": ["ended", "bad"],
     "vm-moved": ["new host", "plain"],
     "vm-up": ["running", "good"],
     "start-failed": ["start failed", "bad"],
@@ -75,7 +79,7 @@ function Entry({ cell, event, startMs }: { cell: Cell; event: CellEvent; startMs
                     <a href={link("incidents", { host: event.host, at: event.atMs })}>Timeline</a>
                 )}
                 {event.wouldChange && <p>What would change the answer: {event.wouldChange}.</p>}
-                {event.evidence.length > 0 && (
+                {event.evidence.some((seen) => seen.who !== "catalog") && (
                     <details class="note" open={Boolean(startMs) && !event.vm}>
                         <summary>Evidence</summary>
                         <ul>

@@ -21,6 +21,9 @@ public record Evidence(
     public static final String COORDINATOR = "coordinator";
     public static final String RECORD = "record";
 
+    /** Its observation names one fact about a VM, in the same words on every coordinator. The history shows it once. */
+    public static final String CATALOG = "catalog";
+
     /** An observation without plane or age. */
     public static Evidence of(String who, HostId host, String saw) {
         return new Evidence(who, host, saw, null, null);

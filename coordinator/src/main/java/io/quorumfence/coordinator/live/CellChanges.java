@@ -73,8 +73,14 @@ public final class CellChanges {
     static List<Event> events(List<IncidentChange> changes, boolean ofVms) {
         return changes.stream()
                 .filter(one -> (one.vm() != null) == ofVms)
-                .map(one ->
-                        new Event(one.kind().word(), one.host(), one.vm(), one.text(), one.evidence(), one.incident()))
+                .map(one -> new Event(
+                        one.kind().word(),
+                        one.host(),
+                        one.vm(),
+                        one.text(),
+                        one.evidence(),
+                        one.incident(),
+                        one.atMs()))
                 .toList();
     }
 

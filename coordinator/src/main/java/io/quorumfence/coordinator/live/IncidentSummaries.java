@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class IncidentSummaries {
     /** A host that reboots quickly is back before its VMs have restarted. */
     private static final long AFTERMATH_MS = 120_000;
+
+    private static final Set<Kind> OF_NO_INCIDENT =
+            Set.of(Kind.VM_STOPPED, Kind.REQUESTED, Kind.REQUEST_FAILED, Kind.REQUEST_WITHDRAWN);
 
     private final List<Stored> all = new ArrayList<>();
     private final Map<String, Stored> latestByHost = new HashMap<>();
@@ -99,7 +103,7 @@ public final class IncidentSummaries {
 
     private void ofVm(Kind kind, String vm, Event event) {
         Stored one = event.incident() == null ? inferred(kind, vm, event) : byId.get(event.incident());
-        if (one != null) {
+        if (one != null && !OF_NO_INCIDENT.contains(kind)) {
             one.record.add(kind, vm, event.atMs());
             byAwaitedVm.compute(vm, (same, before) -> kind.isRunning() ? null : one);
         }

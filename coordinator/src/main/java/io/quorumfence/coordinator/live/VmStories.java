@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.live;
 
 import io.quorumfence.coordinator.core.CellState;
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.Evidence;
 import io.quorumfence.coordinator.core.VmRefs;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.status.RecordView;
@@ -35,6 +36,7 @@ public final class VmStories {
             RecoveryRefusal.START_FAILED.code(),
             "migration-failed",
             "vm-down",
+            "request-failed",
             "refuse",
             "alert");
 
@@ -147,6 +149,8 @@ public final class VmStories {
 
             sentence(event, names)
                     .filter(text -> steps.isEmpty()
+                            || event.evidence().stream()
+                                    .anyMatch(seen -> seen.who().equals(Evidence.CATALOG))
                             || !steps.get(steps.size() - 1).text().equals(text))
                     .ifPresent(text -> steps.add(
                             new VmStory.Step(event.atMs(), event.kind(), FAILURES.contains(event.kind()), text)));

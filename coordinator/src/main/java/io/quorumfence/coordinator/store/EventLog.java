@@ -20,6 +20,7 @@ public interface EventLog {
      * A change that the coordinator saw between two polls.
      *
      * @param host for a VM that moved, the host that it left
+     * @param atMs the wall time, unless it has just happened
      */
     record Event(
             String kind,
@@ -27,7 +28,18 @@ public interface EventLog {
             @Nullable VmId vm,
             String text,
             List<Evidence> evidence,
-            @Nullable String incident) {
+            @Nullable String incident,
+            @Nullable Long atMs) {
+        public Event(
+                String kind,
+                HostId host,
+                @Nullable VmId vm,
+                String text,
+                List<Evidence> evidence,
+                @Nullable String incident) {
+            this(kind, host, vm, text, evidence, incident, null);
+        }
+
         public Event {
             evidence = List.copyOf(evidence);
         }

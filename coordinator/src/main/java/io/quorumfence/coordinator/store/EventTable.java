@@ -24,7 +24,7 @@ final class EventTable {
     /** The incident's id is stored as the report's code, which coordinators of earlier releases also relay. */
     static void write(Connection db, CellId cell, EventLog.Event event, long wallMs) throws SQLException {
         Peer.Report report = new Peer.Report(
-                wallMs,
+                Objects.requireNonNullElse(event.atMs(), wallMs),
                 ReportTable.mark(db, "origin"),
                 "e",
                 Sql.select(db, "SELECT ifnull(max(seq), 0) + 1 FROM reports", row -> row.getLong(1))
@@ -37,6 +37,9 @@ final class EventTable {
                 VerdictJson.evidence(event.evidence()).encode(),
                 event.incident(),
                 null);
-        ReportTable.add(db, List.of(report), "own", "");
+        // After a restart it sees old facts again, which a coordinator of an earlier release would show twice.
+        if (Repeats.fact(report).isEmpty() || !ReportTable.hasAlike(db, report)) {
+            ReportTable.add(db, List.of(report), "own", "");
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.store;
 
+import io.quorumfence.coordinator.core.Evidence;
 import io.quorumfence.coordinator.view.Peer.Report;
 import io.quorumfence.coordinator.view.RebootState;
 import java.util.ArrayList;
@@ -8,6 +9,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Finds the reports that only repeat what another coordinator reported first. It depends on the reports alone, so
@@ -32,6 +35,9 @@ final class Repeats {
             "pending",
             "refuse");
 
+    private static final Pattern FACT = Pattern.compile("\"who\":\"" + Evidence.CATALOG + "\".*?\"saw\":\"([^\"]*)");
+
+    private final Set<String> facts = new HashSet<>();
     private final List<Occurrence> recent = new ArrayList<>();
     private boolean isTroubled;
 
@@ -60,13 +66,21 @@ final class Repeats {
                 report.host() + " " + report.vm() + " "
                         + report.text().substring(report.text().lastIndexOf('[') + 1);
             case "unreachable", "reachable" -> report.host() + " agent";
+            case "requested", "request-failed", "request-withdrawn" -> report.vm() + " " + fact(report);
             default -> Objects.requireNonNullElse(report.vm(), report.host());
         };
         return Optional.of(report.cell() + " " + subject);
     }
 
-    /** A coordinator reports each occurrence once, so its second report of a fact is a new occurrence. */
+    /** What {@link Evidence#CATALOG} calls the reported change. Empty without a catalog, and before release 0.6. */
+    static String fact(Report report) {
+        Matcher named = FACT.matcher(report.evidence());
+        return named.find() ? named.group(1) : "";
+    }
+
+    /** A coordinator's second report is a new occurrence, unless it names the same {@link #fact}. */
     boolean isNews(Report report) {
+        boolean isNamedAnew = fact(report).isEmpty() || facts.add(fact(report));
         recent.removeIf(known -> known.openUntilMs < report.atMs());
         for (Occurrence known : recent) {
             if (isSameFact(known.first, report) && known.origins.add(report.origin())) {
@@ -75,7 +89,7 @@ final class Repeats {
             }
         }
         // A coordinator that starts reports every host that is up, in case none saw it return.
-        if (report.kind().equals("host-up") && !isTroubled) {
+        if (!isNamedAnew || (report.kind().equals("host-up") && !isTroubled)) {
             return false;
         }
         isTroubled = !ENDINGS.contains(report.kind());
@@ -100,10 +114,18 @@ final class Repeats {
     }
 
     private static boolean isSameFact(Report one, Report other) {
-        return one.kind().equals(other.kind())
+        if (!fact(one).isEmpty() && !fact(other).isEmpty()) {
+            return fact(one).equals(fact(other));
+        }
+        return kind(one).equals(kind(other))
                 && (one.source().equals("e")
                         ? one.host().equals(other.host())
                         : Objects.equals(one.code(), other.code()))
-                && (WORDED_FREELY.contains(one.kind()) || one.text().equals(other.text()));
+                && (WORDED_FREELY.contains(kind(one)) || one.text().equals(other.text()));
+    }
+
+    /** Earlier releases report a planned stop as vm-ended. */
+    private static String kind(Report report) {
+        return report.kind().equals("vm-stopped") ? "vm-ended" : report.kind();
     }
 }

@@ -94,6 +94,18 @@ final class ReportTable {
         Sql.change(db, "INSERT OR REPLACE INTO marks VALUES (?, ?)", source, mark);
     }
 
+    /** Whether the report's coordinator has given the same evidence on its topic before. */
+    static boolean hasAlike(Connection db, Report report) throws SQLException {
+        return !Sql.select(
+                        db,
+                        "SELECT 1 FROM reports WHERE topic = ? AND origin = ? AND evidence = ? LIMIT 1",
+                        row -> true,
+                        Repeats.topic(report).orElse(null),
+                        report.origin(),
+                        report.evidence())
+                .isEmpty();
+    }
+
     private static void hideRepeats(Connection db, String topic, long sinceMs) throws SQLException {
         Repeats repeats = new Repeats();
         for (Stored row : Sql.select(db, AROUND, ReportTable::stored, topic, sinceMs)) {

@@ -2,12 +2,17 @@ package io.quorumfence.coordinator.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.coordinator.core.Evidence;
 import io.quorumfence.coordinator.live.IncidentSummaries;
 import io.quorumfence.coordinator.render.ApiReader;
+import io.quorumfence.coordinator.render.VerdictJson;
 import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.IncidentSummary;
 import io.quorumfence.coordinator.view.Peer;
 import io.quorumfence.coordinator.view.Peer.Report;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.sql.Connection;
@@ -17,13 +22,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A report is written as its second, its coordinator, its kind, and then its VM or who fenced the host. */
+/** A report is written as its second, its coordinator, its kind, and then its VM or who fenced the host. A fact may follow the VM. */
 class ReportTableTest {
     private static Connection holding(List<Report> reports) throws SQLException {
         Connection db = DriverManager.getConnection("jdbc:sqlite::memory:");
@@ -40,7 +46,9 @@ class ReportTableTest {
                     String[] words = (line + " ").split(" ", -1);
                     String evidence = words[3].startsWith("h")
                             ? JsonArray.of(JsonObject.of("who", words[3])).encode()
-                            : "[]";
+                            : words.length > 5
+                                    ? VerdictJson.evidence(fact(words[4])).encode()
+                                    : "[]";
                     return new Report(
                             Long.parseLong(words[0]) * 1_000,
                             words[1],
@@ -67,6 +75,10 @@ class ReportTableTest {
             each saw one      | 1 a host-down, 2 a host-up, 100 b host-down, 101 b host-up       | 101 100 2 1
             two VMs           | 1 a vm-moved v1, 2 b vm-moved v2                                 | 2 1
             an unseen return  | 1 a host-up, 2 a host-down, 500 a host-up, 900 a host-up         | 500 2
+            two quick stops   | 1 a vm-stopped v x, 3 b vm-stopped v y, 4 a vm-stopped v y       | 3 1
+            a restart         | 1 a vm-stopped v x, 2 a vm-up v y, 900 b vm-ended v x            | 2 1
+            an old request    | 1 a requested v x, 2 a requested v y, 900 b requested v x        | 2 1
+            release 0.5       | 1 a vm-stopped v x, 2 b vm-ended v, 5 b vm-up v, 6 a vm-up v y   | 5 1
             """)
     void showsEachEventOnceInAnyOrderOfArrival(String name, String script, String seconds) throws SQLException {
         for (int seed = 0; seed < 12; seed++) {
@@ -169,6 +181,26 @@ class ReportTableTest {
             assertThat(IncidentSummaries.of(shown))
                     .extracting(one -> one.id() + ": " + one.outcome())
                     .containsExactly("h1-7: 1 VM was running again after 31 s.");
+        }
+    }
+
+    private static List<Evidence> fact(String name) {
+        return List.of(Evidence.of(Evidence.CATALOG, new HostId("h1"), name));
+    }
+
+    @Test
+    void aCoordinatorReportsAFactOnceSoThatOlderOnesShowItOnce() throws SQLException {
+        try (Connection db = holding(List.of())) {
+            for (String name : List.of("x", "y", "x")) {
+                EventTable.write(
+                        db,
+                        new CellId("lab1"),
+                        new EventLog.Event("vm-stopped", new HostId("h1"), new VmId(new UUID(0, 1)), name, fact(name)),
+                        1);
+            }
+            assertThat(ReportTable.after(db, "").reports())
+                    .extracting(Report::text)
+                    .containsExactly("x", "y");
         }
     }
 }

@@ -124,7 +124,7 @@ public final class SimReports {
                 .toList();
         return new Event(
                 "e" + history.size(),
-                wallMs(),
+                Objects.requireNonNullElse(event.atMs(), wallMs()),
                 "cell",
                 event.kind(),
                 event.host().value(),

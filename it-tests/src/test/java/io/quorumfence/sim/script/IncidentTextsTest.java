@@ -98,7 +98,7 @@ class IncidentTextsTest {
 
     @Test
     void aDrainedHostThatIsSwitchedOffWasShutDownEverywhere() {
-        cell.coordinator.drain(cell.h(1), "");
+        cell.coordinator.drain(cell.h(1), "new fan");
         cell.run(20_000);
         cell.stage.powerOff(1);
         cell.run(30_000);
@@ -113,8 +113,8 @@ class IncidentTextsTest {
                 .noneMatch(text -> text.contains("failed"));
         assertThat(titles()).containsExactly("h1 was shut down");
         assertThat(anyHost(reports.story(RecoveryStage.VM)))
-                .containsExactly("It migrated to hN without a restart, because its host was drained or shutting down."
-                        + " It was on h1.");
+                .containsExactly(
+                        "It migrated to hN without a restart, because operator drained h1 (new fan). It was on h1.");
     }
 
     @Test

@@ -219,11 +219,11 @@ public final class CellConditions {
             List<Alert> shown) {
         int incidents = tracker.all().size();
         inputs.observe(List.of(VmConditions.inputs(view, recovery), inCloud, shown, incidents), view.nowNs());
-        if (!inputs.isCurrent(derived) || incidents > 0) {
+        if (!inputs.isCurrent(derived) || incidents > 0 || !runs.isSettled()) {
             derived = inputs.stamp();
             vms = new VmConditions(view, recovery, inCloud, names, reasons, shown).all(tracker.vmsByHost());
             tracker.close(view, vms);
-            runs.next(view, recovery.map(Planner::catalog).orElseGet(Catalog::new), vms);
+            runs.next(view, recovery, vms, wallMs.applyAsLong(view.nowNs()));
         }
     }
 

@@ -14,9 +14,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param host for a VM, its last host
  * @param incident the id of the incident that it belongs to, if any
+ * @param atMs the wall time, unless it has just happened
  */
 public record IncidentChange(
-        Kind kind, HostId host, @Nullable VmId vm, @Nullable String incident, String text, List<Evidence> evidence) {
+        Kind kind,
+        HostId host,
+        @Nullable VmId vm,
+        @Nullable String incident,
+        String text,
+        List<Evidence> evidence,
+        @Nullable Long atMs) {
+    public IncidentChange(
+            Kind kind,
+            HostId host,
+            @Nullable VmId vm,
+            @Nullable String incident,
+            String text,
+            List<Evidence> evidence) {
+        this(kind, host, vm, incident, text, evidence, null);
+    }
+
     /** The history stores the word. FAILED and PLANNED give an incident's cause, and PLANNED overrides FAILED. */
     public enum Kind implements Word {
         HOST_DOWN,
@@ -32,7 +49,11 @@ public record IncidentChange(
         VM_ENDED,
         VM_DOWN,
         VM_MOVED,
-        VM_UP;
+        VM_UP,
+        VM_STOPPED,
+        REQUESTED,
+        REQUEST_FAILED,
+        REQUEST_WITHDRAWN;
 
         public static Optional<Kind> of(String word) {
             return Stream.of(values()).filter(kind -> kind.word().equals(word)).findFirst();

@@ -170,7 +170,12 @@ final class IncidentTracker {
         IncidentRecord record = new IncidentRecord(host.host().value(), nowMs);
         atNs.ifPresent(ns -> record.lastSeenAt(wallMs.applyAsLong(ns)));
         Open incident = new Open(host.host() + "-" + incarnation, host.host(), record, vms);
-        incident.isDated = atNs.isPresent();
+        // An agent that started after the host had gone counts the age of its heartbeat from that start.
+        boolean wasHeard = host.sights().stream().anyMatch(sight -> sight.view().networkAgeMs() != null);
+        if (!wasHeard && last != null) {
+            record.lastSeenAt(wallMs.applyAsLong(last.endedNs()));
+        }
+        incident.isDated = wasHeard || last != null;
         incident.recallUntilMs = last == null ? nowMs + RECALL_MS : 0;
         incident.wasEmptied = wasEmptied;
         return incident;
@@ -189,7 +194,7 @@ final class IncidentTracker {
             event.evidence()
                     .forEach(seen ->
                             incident.record.lastSeenAt(event.atMs() - Objects.requireNonNullElse(seen.ageMs(), 0L)));
-            incident.isDated = true;
+            incident.isDated |= event.evidence().stream().anyMatch(seen -> seen.ageMs() != null);
         }
     }
 
@@ -232,18 +237,35 @@ final class IncidentTracker {
         }
         Kind cause = record.has(Kind.PLANNED) ? Kind.PLANNED : Kind.FAILED;
         if (record.has(cause) && (isBack || nowMs >= incident.recallUntilMs) && incident.stored.add(cause)) {
-            Evidence seen =
-                    new Evidence(Evidence.COORDINATOR, host.host(), "last sign", null, nowMs - record.lastSeenMs());
+            Evidence seen = new Evidence(
+                    Evidence.COORDINATOR,
+                    host.host(),
+                    "last sign",
+                    null,
+                    incident.isDated ? nowMs - record.lastSeenMs() : null);
             String text = "Incident " + incident.id + ": " + host.host() + record.verb() + ".";
             changes.add(new IncidentChange(cause, host.host(), null, incident.id, text, List.of(seen)));
         }
     }
 
     void emit(Kind kind, HostId host, @Nullable VmId vm, @Nullable Open incident, String text) {
+        emit(kind, host, vm, incident, text, "", null);
+    }
+
+    /** @param fact what {@link Evidence#CATALOG} shows; empty if it has no name for the change */
+    void emit(
+            Kind kind,
+            HostId host,
+            @Nullable VmId vm,
+            @Nullable Open incident,
+            String text,
+            String fact,
+            @Nullable Long atMs) {
+        List<Evidence> evidence = fact.isEmpty() ? List.of() : List.of(Evidence.of(Evidence.CATALOG, host, fact));
         if (incident != null) {
             incident.record.add(kind, Objects.toString(vm, null), nowMs);
         }
-        changes.add(new IncidentChange(kind, host, vm, incident == null ? null : incident.id, text, List.of()));
+        changes.add(new IncidentChange(kind, host, vm, incident == null ? null : incident.id, text, evidence, atMs));
     }
 
     /** Those since the last call, oldest first. */

@@ -80,7 +80,8 @@ final class PlannedWork {
                     ? Math.min(awayMs, drainedMs(host, catalog, nowMs)) > MAINTENANCE_MS
                     : awayMs > BOOT_MS;
             if (isLate && incident.record.has(Kind.PLANNED) && !incident.record.has(Kind.HOST_UP)) {
-                String text = host + " was shut down " + Phrases.roughly(awayMs) + " ago and is not back.";
+                String text = host + " was shut down " + (incident.isDated ? "" : "at least ") + Phrases.roughly(awayMs)
+                        + " ago and is not back.";
                 alerts.add(alert(AlertCode.HOST_OVERDUE, host, text));
             }
         }
