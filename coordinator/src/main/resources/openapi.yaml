@@ -992,7 +992,7 @@ paths:
           in: query
           schema:
             enum: [host-down, failed, planned, suspected, claim, fenced, host-up, alert, alert-cleared, vm-ended,
-                   vm-stopped, requested, request-failed, request-withdrawn,
+                   vm-stopped, requested, request-failed,
                    vm-moved, vm-down, vm-up, start-failed, migration-failed, pending, allow, refuse, cancelled,
                    cloudstack, unreachable, reachable, reboot-running, reboot-halted, reboot-ended]
         - {name: sinceMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}

@@ -24,7 +24,6 @@ export const KINDS: Record<string, [label: string, tone: Tone]> = {
     cancelled: ["cancelled", "plain"],
     requested: ["asked", "plain"],
     "request-failed": ["not done", "bad"],
-    "request-withdrawn": ["withdrawn", "plain"],
     "vm-stopped": ["stopped", "plain"],
     "vm-ended": ["ended", "bad"],
     "vm-moved": ["new host", "plain"],

@@ -84,7 +84,11 @@ public final class SimMain {
                 description = "no seed has the install guide's settings; without it every third has")
         boolean varied;
 
-        Schedule.Wish wish() {
+        @Option(names = "--commands", description = "every seed has recovery, and operators start, stop and migrate VMs")
+boolean commands;
+
+Schedule.Wish wish() {
+if (commands && (coordinated || story != Story.ANY)) { throw new BadInput("--commands goes with neither --coordinators nor --story"); }
             if (hosts != 0 && (hosts < 2 || hosts > 64)) {
                 throw new BadInput("--hosts is 2 to 64, not " + hosts);
             }
@@ -98,7 +102,7 @@ public final class SimMain {
                 throw new BadInput("a story has its own incidents; leave out --incidents or --story");
             }
             return new Schedule.Wish(
-                    hosts, storages, Optional.ofNullable(profile), story, coordinated, incidents, varied);
+                    hosts, storages, Optional.ofNullable(profile), story, coordinated, incidents, varied, commands);
         }
     }
 

@@ -20,7 +20,7 @@ public final class IncidentSummaries {
     private static final long AFTERMATH_MS = 120_000;
 
     private static final Set<Kind> OF_NO_INCIDENT =
-            Set.of(Kind.VM_STOPPED, Kind.REQUESTED, Kind.REQUEST_FAILED, Kind.REQUEST_WITHDRAWN);
+            Set.of(Kind.VM_STOPPED, Kind.REQUESTED, Kind.REQUEST_FAILED);
 
     private final List<Stored> all = new ArrayList<>();
     private final Map<String, Stored> latestByHost = new HashMap<>();

@@ -66,7 +66,7 @@ final class Repeats {
                 report.host() + " " + report.vm() + " "
                         + report.text().substring(report.text().lastIndexOf('[') + 1);
             case "unreachable", "reachable" -> report.host() + " agent";
-            case "requested", "request-failed", "request-withdrawn" -> report.vm() + " " + fact(report);
+            case "requested", "request-failed" -> report.vm() + " " + fact(report);
             default -> Objects.requireNonNullElse(report.vm(), report.host());
         };
         return Optional.of(report.cell() + " " + subject);

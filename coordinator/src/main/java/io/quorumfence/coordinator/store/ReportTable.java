@@ -94,15 +94,15 @@ final class ReportTable {
         Sql.change(db, "INSERT OR REPLACE INTO marks VALUES (?, ?)", source, mark);
     }
 
-    /** Whether the report's coordinator has given the same evidence on its topic before. */
+    /** Whether the report's coordinator has given the same fact on its topic before. */
     static boolean hasAlike(Connection db, Report report) throws SQLException {
         return !Sql.select(
                         db,
-                        "SELECT 1 FROM reports WHERE topic = ? AND origin = ? AND evidence = ? LIMIT 1",
+                        "SELECT 1 FROM reports WHERE topic = ? AND origin = ? AND instr(evidence, ?) LIMIT 1",
                         row -> true,
                         Repeats.topic(report).orElse(null),
                         report.origin(),
-                        report.evidence())
+                        '"' + Repeats.fact(report) + '"')
                 .isEmpty();
     }
 

@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 
 /** Checks that {@code qf vm start}, {@code migrate}, {@code shutdown} and {@code stop} have done what they say. */
 final class CellCommands {
-    private static final int REFUSED = 3;
+    static final String LIVE_MIGRATION = "qf-migrate-live";
+
+private static final int REFUSED = 3;
 
     /** The time in which a VM's old host must remove its definition. */
     private static final Duration REMOVAL = Duration.ofSeconds(5);
@@ -39,7 +41,12 @@ final class CellCommands {
         if (operation.mayStart()) {
             off.remove(uuid);
         }
-        if (operation.isOfCell()) {
+        if (operation.kind().equals(LIVE_MIGRATION)) {
+boolean hasArrived = after.running(uuid).filter(vm -> vm.host().equals(operation.host())).isPresent();
+if (hasArrived != (said.code() == 0)) {
+log.fault("wrong-answer", operation.script() + " ended with " + said.code() + ", and the VM has " + (hasArrived ? "" : "not ") + "arrived");
+}
+} else if (operation.isOfCell()) {
             (said.code() == 0 ? falseSuccess(operation, after) : needlessFailure(operation, said, before, after))
                     .ifPresent(why -> log.fault("wrong-answer", operation.script() + ": " + why));
             if (after.running(uuid).isEmpty()) {

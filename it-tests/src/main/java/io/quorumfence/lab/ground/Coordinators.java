@@ -1,5 +1,6 @@
 package io.quorumfence.lab.ground;
 
+import java.util.stream.IntStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,17 @@ public final class Coordinators {
     public void start(int number) {
         spawn(number, checkout, List.of());
     }
+
+    /** Restarts it as it was booted, but with a list of the others, and open to them. */
+public void link(int number) {
+Path config = home(number).resolve("coordinator.yaml");
+kill(number);
+try {
+Files.writeString(config, Files.readString(config).replace("127.0.0.1", "0.0.0.0"));
+Files.write(config.resolveSibling("coordinators"), IntStream.rangeClosed(1, lab.plan().coordinators()).mapToObj(one -> "http://10.77.1." + (249 + one) + ":8080").toList());
+} catch (IOException e) { throw new LabException("cannot configure " + name(number) + ": " + e.getMessage(), e); }
+spawn(number, lab.firstBuild(), List.of());
+}
 
     /**
      * Starts one that is held when it comes to the point. The code is as it is delivered: a debugger holds it.

@@ -21,8 +21,10 @@ public final class ManagementServer {
 
     /** The command line, as an operator has it there. */
     public Command qf(Object... words) {
-        return Command.of(network(), checkout.cliCommand().toArray()).with(words);
-    }
+        return qfOn(1).with(words); }
+
+/** The same on the machine of any coordinator. */
+public Command qfOn(int coordinator) { return Command.of(network(coordinator), checkout.cliCommand().toArray()); }
 
     /** A script of docs/integrations with the environment that the manual asks for. */
     public Command recipe(String script, Object... words) {
@@ -71,7 +73,7 @@ public final class ManagementServer {
     }
 
     private List<String> client() {
-        List<String> words = new ArrayList<>(network());
+        List<String> words = new ArrayList<>(network(1));
         words.addAll(List.of("env", "QF_CLIENT_CONF=/dev/null"));
         return words;
     }
@@ -83,12 +85,12 @@ public final class ManagementServer {
         all.add("QF_KEY=" + lab.tlsDir().resolve("coordinator-lab.key"));
         all.addAll(more);
         all.add(checkout.home().resolve("docs/integrations").resolve(script + ".sh"));
-        return Command.of(network(), all.toArray()).with(words);
+        return Command.of(network(1), all.toArray()).with(words);
     }
 
     /** The caller's own client settings name another coordinator, and are left outside. */
-    private List<String> network() {
-        List<String> words = new ArrayList<>(Namespaces.network(lab.dir().resolve("coord1.pid")));
+    private List<String> network(int coordinator) {
+        List<String> words = new ArrayList<>(Namespaces.network(lab.dir().resolve("coord" + coordinator + ".pid")));
         words.add("env");
         CLIENT_SETTINGS.forEach(name -> words.add("--unset=" + name));
         return words;

@@ -125,8 +125,9 @@ public record Fault(Kind kind, long atNs, long forNs, int host, int other, Optio
         /** Its agent hangs on the system disk, and cannot be killed. */
         AGENT_HANGS,
         /** An operator replaces the first {@code other} quorum storages. */
-        STORAGE_CHANGE
-    }
+        STORAGE_CHANGE,
+/** From here on, only with {@code --commands}. {@code CommandDraw} says what the fields of these mean. */
+QF_START, QF_SHUTDOWN, QF_STOP, QF_MIGRATE, VIRSH_START, VIRSH_DESTROY, VIRSH_MIGRATE }
 
     @Override
     public String toString() {

@@ -63,6 +63,7 @@ public record Schedule(
      *
      * @param incidents how many follow each other in a schedule of {@link Story#ANY}, at least 1
      * @param varied whether every seed draws its settings, so that none has those of the install guide
+     * @param commands whether every seed has recovery, and operators' commands
      */
     public record Wish(
             int hosts,
@@ -71,7 +72,7 @@ public record Schedule(
             Story story,
             boolean coordinated,
             int incidents,
-            boolean varied) {
+            boolean varied, boolean commands) {
         public static final Wish NONE = new Wish(0, Optional.empty(), Story.ANY);
 
         public Wish(int hosts, Optional<Profile> profile, Story story) {
@@ -82,8 +83,10 @@ public record Schedule(
             this(hosts, 0, profile, story, coordinated, 1, false);
         }
 
-        private boolean allowsInstalled() {
-            return equals(new Wish(hosts, Optional.empty(), Story.ANY));
+        public Wish(int hosts, int storages, Optional<Profile> profile, Story story, boolean coordinated, int incidents, boolean varied) {
+this(hosts, storages, profile, story, coordinated, incidents, varied, false); }
+
+private boolean allowsInstalled() { return equals(new Wish(hosts, 0, Optional.empty(), Story.ANY, false, 1, false, commands));
         }
 
         /** The options that pin the same, for a replay. */
@@ -94,7 +97,7 @@ public record Schedule(
             pins += incidents == 1 ? "" : " --incidents " + incidents;
             pins += story == Story.ANY ? "" : " --story " + word(story);
             pins += varied ? " --varied" : "";
-            return pins + (coordinated ? " --coordinators" : "");
+            pins += commands ? " --commands" : ""; return pins + (coordinated ? " --coordinators" : "");
         }
 
         private static String word(Enum<?> value) {
@@ -103,9 +106,9 @@ public record Schedule(
     }
 
     public static Schedule of(long seed, Wish wish) {
-        return seed % 3 == 0 && wish.allowsInstalled()
+        Schedule plain = seed % 3 == 0 && wish.allowsInstalled()
                 ? new InstalledDraw(seed, wish.hosts()).draw()
-                : varied(seed, wish);
+                : varied(seed, wish); return wish.commands() ? CommandDraw.addedTo(plain) : plain;
     }
 
     /** How many storages its change of storages adds. */

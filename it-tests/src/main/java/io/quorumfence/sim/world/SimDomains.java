@@ -162,7 +162,7 @@ public final class SimDomains implements VmEvents {
     @Override
     public void began(VmId vm) {
         VmSpec spec = prepared.remove(vm);
-        if (spec == null) {
+        if (spec == null) { recovery.intents.placedByOwner(vm);
             spec = stored(vm).orElseGet(() -> recovery.owners.create(host, vm));
         }
         recovery.guests.booted(vm);

@@ -379,7 +379,7 @@ public final class SimHost {
     }
 
     /** Whether something on it can answer now. */
-    boolean responds() {
+    public boolean responds() {
         return powered && !frozen;
     }
 

@@ -161,7 +161,7 @@ public final class SimMove {
             });
             return;
         }
-        from.vms.handOver(vm, to);
+        if (transfer == null && from.cell.recovery != null) { from.cell.recovery.intents.placedByOwner(vm); } from.vms.handOver(vm, to);
         from.after(confirmNs, () -> {
             if (from.vms.isHandedOver(vm)) {
                 from.vms.stop(vm);

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.agent.recovery.core.VmLookup;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
@@ -29,7 +30,7 @@ public final class SimRecovery {
     public final SimOwners owners;
     public final SimGuests guests;
     public final SimHardware hardware;
-    public final SimLinks links;
+    public final SimLinks links; public final IntentWatch intents;
     public final SimStops stops = new SimStops(this);
 
     /** Starts that recovery handed to libvirt. */
@@ -74,7 +75,7 @@ public final class SimRecovery {
         owners = new SimOwners(cell, this);
         guests = new SimGuests(cell);
         hardware = new SimHardware(cell);
-        links = new SimLinks(cell);
+        links = new SimLinks(cell); intents = new IntentWatch(cell, this);
         watch = new DefinitionWatch(cell, this);
         for (SimHost host : cell.hosts()) {
             domains.add(new SimDomains(host, this));
@@ -128,9 +129,11 @@ public final class SimRecovery {
         return Optional.ofNullable(backups.get(host.id));
     }
 
-    /** As {@code qf vm start}, through the newest coordinator. */
+    /** As {@code qf vm start}, through a living coordinator. */
     public void askToStart(VmId vm) {
-        planners.get(planners.size() - 1).ask(new VmRequest.Wish(vm, true, Optional.empty(), Optional.empty(), false));
+        SimPlanner newest = planners.get(planners.size() - 1);
+VmIntent.Wish wish = new VmIntent.Wish(VmIntent.Goal.START, null, null, false);
+if (intents.coordinators().isEmpty()) { newest.ask(vm, wish); } else { intents.ask(intents.coordinators().get(0), vm, wish); }
     }
 
     /** As {@code qf vm define --force}, with this definition or else the catalog's. */
@@ -225,7 +228,7 @@ public final class SimRecovery {
 
     private void tick() {
         domains.forEach(SimDomains::look);
-        guests.look();
+        guests.look(); intents.look();
         follow();
         history.look(host -> !host.vms.libvirtHangs
                 && agent(host)

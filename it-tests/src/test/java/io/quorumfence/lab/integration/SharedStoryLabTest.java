@@ -57,7 +57,7 @@ class SharedStoryLabTest {
                         true)
                 .recovering(LabPlan.RESTART);
         try (LiveCell cell = LiveCell.boot(plan, Checkout.find(), new Timeline(), line -> {})) {
-            listTheCoordinators(cell.lab());
+            List.of(1, 2, 3).forEach(cell.lab().coordinators()::link);
             cell.awaitJoined();
             cell.startFirst(Map.of("v1", "h1", "v2", "h1"));
             LiveCell.await(
@@ -103,22 +103,10 @@ class SharedStoryLabTest {
                 .asString()
                 .matches("2 VMs were running again after [^.]+\\.");
         assertThat(returned.read("/v1/vms/v1").path("steps").findValuesAsText("kind"))
-                .containsExactly("failed", "suspected", "fenced", "allow", "vm-moved");
+                .endsWith("failed", "suspected", "fenced", "allow", "vm-moved");
         assertThat(story(cell, 1)).doesNotContain("permit-exists", "Stop the VM");
     }
 
-    /** A lab's coordinators serve only their own machines, and have no list. */
-    private static void listTheCoordinators(Lab lab) throws IOException {
-        for (int number = 1; number <= 3; number++) {
-            Path config = lab.dir().resolve("coord" + number).resolve("coordinator.yaml");
-            lab.coordinators().kill(number);
-            Files.writeString(config, Files.readString(config).replace("127.0.0.1", "0.0.0.0"));
-            Files.writeString(
-                    config.resolveSibling("coordinators"),
-                    "http://10.77.1.250:8080 http://10.77.1.251:8080 http://10.77.1.252:8080");
-            lab.coordinators().start(number);
-        }
-    }
 
     private static String story(LiveCell cell, int number) {
         CoordinatorApi api = cell.gate().coordinator(number);

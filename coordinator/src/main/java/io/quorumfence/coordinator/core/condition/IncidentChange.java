@@ -52,8 +52,7 @@ public record IncidentChange(
         VM_UP,
         VM_STOPPED,
         REQUESTED,
-        REQUEST_FAILED,
-        REQUEST_WITHDRAWN;
+        REQUEST_FAILED;
 
         public static Optional<Kind> of(String word) {
             return Stream.of(values()).filter(kind -> kind.word().equals(word)).findFirst();

@@ -1,0 +1,41 @@
+tier: nightly
+version: 3d5ff5e7
+coordinators: 2
+profile: normal
+recovery: restart
+settings: {hook: {mode: enforce}}
+vms:
+  - {name: web, uuid: fe000000-0000-4000-8000-000000000001}
+steps:
+  - link-coordinator: 1
+  - link-coordinator: 2
+  - start-bare-vm: {vm: web, on: h1}
+  - qf: {say: explain vm web, mentions: [is running on h1], within: 60s}
+  - qf: {say: explain vm web, coordinator: 2, mentions: [is running on h1], within: 60s}
+  - await-recovery: {vm: web, is: running}
+  - stop-coordinator: 1
+  - start-coordinator: 1
+  - await-recovery: {vm: web, is: running}
+  - qf: {say: vm stop web --by alice}
+  - qf: {say: vm start web h2, mentions: [runs on h2]}
+  - qf: {say: vm migrate web h3}
+  - upgrade-agent: {host: h1}
+  - await: {phase: {host: h1, is: JOINED}, within: 60s}
+  - qf: {say: plan h3, mentions: [h1], within: 60s}
+  - qf: {say: vm migrate web h1}
+  - qf: {say: vm migrate web h2}
+  # The VM has no guest that could answer.
+  - qf: {say: vm shutdown web --deadline 2s, ends: 4}
+  - qf: {say: vm stop web}
+  - qf: {say: vm start web h1, coordinator: 2, mentions: [runs on h1]}
+  - qf: {say: vm shutdown web --deadline 2s, coordinator: 2, ends: 4}
+  - qf: {say: vm stop web, coordinator: 2}
+  - qf: {say: vm start web h3, mentions: [runs on h3]}
+  - qf: {say: vm migrate web h1, coordinator: 2}
+  - hold: {no-process: {vm: web, on: [h2, h3]}, for: 5s}
+  - qf: {say: explain vm web, coordinator: 2, mentions: [is running on h1, alice, It was stopped on h2]}
+  - same-history:
+      vm: web
+      kinds: [vm-stopped, vm-moved, vm-moved, vm-moved, vm-moved, vm-stopped, vm-moved, vm-stopped, vm-moved, vm-moved]
+expect:
+  fenced: none

@@ -1,0 +1,196 @@
+package io.quorumfence.sim.world;
+
+import java.util.function.Predicate;
+import java.util.List;
+import java.util.Map;
+import io.quorumfence.model.HostId;
+import java.util.ArrayList;
+import java.util.Set;
+import java.util.Optional;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmIntent;
+import java.util.HashMap;
+import io.quorumfence.model.recovery.VmOrigin;
+import java.util.stream.Stream;
+import io.quorumfence.model.recovery.Catalog;
+import java.util.HashSet;
+import io.quorumfence.coordinator.core.recovery.intent.Request;
+import io.quorumfence.model.recovery.VmIntent.Goal;
+import io.quorumfence.model.recovery.VmIntent.Stage;
+
+/** Gives operators' commands to coordinators, and judges their answers by what really happens to the VMs. */
+public final class IntentWatch {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** For the hosts to confirm a withdrawal, and for an outcome to reach every coordinator. */
+    private static final long SPREAD_NS = 10_000 * SimCell.MILLI;
+
+    /** No run lasts the 12 hours that a migration may take, and no simulated VM needs them. */
+    private static final long DEADLINE_MAX_MS = 300_000;
+
+    /** One command, and what operators could see of it. */
+    public final class Command {
+        private final Request request;
+        private final VmId vm;
+        private final SimPlanner taker;
+        private final long askedNs = cell.time.nowNs();
+        private final List<Integer> agents = agents();
+        private final boolean wasOff;
+
+        /** Until its caller has an answer, other acts are concurrent with it. */
+        private long answeredNs = NEVER;
+        private long endedNs = NEVER;
+        private VmIntent.Result result = VmIntent.Result.OPEN;
+        private boolean isClosed;
+
+        private Command(SimPlanner taker, Request request) {
+            this.taker = taker;
+            this.request = request;
+            vm = request.intent().vm();
+            wasOff = recovery.history.last(vm, IntentWatch::isRunOrStop)
+                    .filter(last -> last.kind == VmChange.Kind.STOP && cell.hosts().stream().allMatch(host -> !host.up || last.isFedTo(host))).isPresent();
+        }
+
+        public boolean isAccepted() { return request.isAccepted(); }
+
+        /** The first outcome that any coordinator has shown. */
+        public VmIntent.Result result() { return result; }
+
+        private Goal goal() { return request.asked.goal(); }
+
+        @Override public String toString() {
+            return goal().word() + " " + request.intent().id() + " of " + vm + " (asked at " + askedNs / SimCell.MILLI + " ms, " + result.stage() + " " + result.detail() + ")";
+        }
+    }
+
+    private final SimCell cell;
+    private final SimRecovery recovery;
+    private final List<SimPlanner> living = new ArrayList<>();
+    private final List<Command> commands = new ArrayList<>();
+
+    /** When each VM's owner last started or migrated it. */
+    private final Map<VmId, Long> placedNs = new HashMap<>();
+
+    /** The runs that an operator's stop has reached. */
+    private final Set<VmChange> ordered = new HashSet<>();
+
+    IntentWatch(SimCell cell, SimRecovery recovery) { this.cell = cell; this.recovery = recovery; }
+
+    public SimPlanner add(SimPlanner coordinator) { living.add(coordinator); return coordinator; }
+
+    public void kill(SimPlanner coordinator) {
+        look();
+        cell.trace.note(cell.time.nowNs(), "### a coordinator dies");
+        coordinator.kill();
+        living.remove(coordinator);
+        commands.stream().filter(one -> one.taker == coordinator).forEach(one -> one.answeredNs = Math.min(one.answeredNs, cell.time.nowNs()));
+        cell.disturb();
+    }
+
+    public List<SimPlanner> coordinators() { return List.copyOf(living); }
+
+    public Command ask(SimPlanner through, VmId vm, VmIntent.Wish wish) {
+        look();
+        Command command = new Command(through, through.ask(vm, wish));
+        commands.add(command);
+        cell.trace.note(cell.time.nowNs(), "operator: " + command + " " + wish);
+        return command;
+    }
+
+    public int count(Stage stage) { return (int) commands.stream().filter(one -> one.result.stage() == stage).count(); }
+
+    /** Whether every command has been judged to its end. */
+    public boolean areClosed() { return commands.stream().allMatch(one -> one.isClosed); }
+
+    void look() { commands.stream().filter(one -> !one.isClosed).forEach(this::follow); }
+
+    private void follow(Command one) {
+        long nowNs = cell.time.nowNs();
+        Request request = one.request;
+        one.answeredNs = Math.min(one.answeredNs, request.isAccepted() ? nowNs : NEVER);
+        List<Request> known = living.stream().flatMap(it -> it.find(request.intent().id()).stream()).toList();
+        if (one.goal().stops() && !request.isDraft() && one.endedNs == NEVER && !isPlacedAfter(one.vm, one.answeredNs)
+                && cell.hosts().stream().noneMatch(host -> host.vms.isRunning(one.vm))) {
+            cell.oracle.fates.stoppedByOwner(one.vm);
+        }
+        Stream.concat(Stream.of(request), known.stream()).flatMap(it -> it.outcome().stream()).forEach(result -> shown(one, result));
+        List<Optional<VmIntent.Result>> answers = known.stream().map(Request::outcome).distinct().toList();
+        long dueNs = Math.min(one.endedNs, Math.min(one.answeredNs, nowNs) + Math.min(request.asked.deadlineMs(), DEADLINE_MAX_MS) * SimCell.MILLI);
+        if (one.answeredNs == NEVER && nowNs > Math.max(one.askedNs, cell.disturbedNs()) + 3 * SPREAD_NS) {
+            fail(one, one + " gets no answer");
+        } else if (nowNs - SPREAD_NS > Math.max(dueNs, cell.disturbedNs()) || (request.isDraft() && one.answeredNs != NEVER)) {
+            one.isClosed = true;
+            // Agents keep intents only in memory.
+            boolean isKept = !request.isDraft() && request.isAccepted() && one.agents.equals(agents());
+            if (answers.contains(Optional.<VmIntent.Result>empty())) {
+                fail(one, one + " has no outcome: " + known.stream().map(it -> it.intent().stage() + " " + it.progress()).toList());
+            } else if ((isKept && known.size() < living.size()) || (answers.size() > 1 && cell.hosts().stream().anyMatch(host -> host.agent.isResponsive()))) {
+                fail(one, known.size() + " of " + living.size() + " coordinators know " + one + ", as " + answers);
+            }
+        }
+    }
+
+    private void shown(Command one, VmIntent.Result result) {
+        if (one.endedNs == NEVER) {
+            one.endedNs = cell.time.nowNs();
+            one.result = result;
+            cell.trace.note(one.endedNs, "outcome: " + one);
+        } else if (result.stage() != one.result.stage()) {
+            fail(one, "a coordinator shows " + one + " as " + result);
+        }
+    }
+
+    private void fail(Command one, String what) { one.isClosed = true; cell.oracle.broken("INTENT", what); }
+
+    private List<Integer> agents() {
+        return cell.hosts().stream().map(host -> host.agent.isUp() ? host.agent.process() : -1).toList();
+    }
+
+    void placedByOwner(VmId vm) { look(); placedNs.put(vm, cell.time.nowNs()); }
+
+    private boolean isPlacedAfter(VmId vm, long atNs) { return placedNs.getOrDefault(vm, 0L) > atNs; }
+
+    void startsByRecovery(SimHost on, VmId vm) {
+        List<Command> starts = of(vm, goal -> goal == Goal.START);
+        for (Command one : of(vm, goal -> !goal.migrates())) {
+            boolean saidOff = one.goal().stops() ? one.result.stage() == Stage.DONE
+                    : one.result.stage() == Stage.FAILED && one.wasOff && lastRun(vm).filter(run -> run.atNs > one.askedNs).isEmpty();
+            boolean isAskedAgain = isPlacedAfter(vm, one.askedNs) || starts.stream().anyMatch(other -> other.request != one.request
+                    && (one.goal().stops() ? other.answeredNs : other.endedNs) > one.askedNs);
+            if (saidOff && !isAskedAgain) {
+                fail(one, "recovery starts the VM on " + on.id + " after " + one);
+            }
+        }
+        recovery.history.last(vm, IntentWatch::isRunOrStop)
+                .filter(last -> last.kind == VmChange.Kind.STOP && last.isKnownTo(on) && lastRun(vm).filter(ordered::contains).isEmpty())
+                .ifPresent(stop -> requireLater(starts, stop.atNs, "started on " + on.id));
+    }
+
+    void stopsForOperator(SimHost on, VmId vm) {
+        lastRun(vm).ifPresent(ordered::add);
+        requireLater(of(vm, Goal::stops), placedNs.getOrDefault(vm, 0L), "stopped on " + on.id);
+    }
+
+    void migrates(SimHost from, VmId vm, HostId to) {
+        Catalog catalog = recovery.catalog(from);
+        VmOrigin.Home assigned = new VmOrigin.Home(to, VmOrigin.Cause.REQUESTED);
+        if (catalog.vm(vm).filter(entry -> catalog.origin(entry).homes().contains(assigned)).isPresent()) {
+            requireLater(of(vm, Goal::migrates), placedNs.getOrDefault(vm, 0L), "migrated to " + to);
+        }
+    }
+
+    private void requireLater(List<Command> causes, long ownersActNs, String act) {
+        if (!causes.isEmpty() && causes.stream().allMatch(one -> one.answeredNs <= ownersActNs)) {
+            cell.oracle.broken("INTENT", "a VM is " + act + " against its owner's act at " + ownersActNs / SimCell.MILLI + " ms, which followed " + causes);
+        }
+    }
+
+    private List<Command> of(VmId vm, Predicate<Goal> goals) {
+        look();
+        return commands.stream().filter(one -> one.vm.equals(vm) && goals.test(one.goal())).toList();
+    }
+
+    private Optional<VmChange> lastRun(VmId vm) { return recovery.history.last(vm, change -> change.kind == VmChange.Kind.RUN); }
+
+    private static boolean isRunOrStop(VmChange change) { return change.kind == VmChange.Kind.RUN || change.kind == VmChange.Kind.STOP; }
+}
