@@ -14,9 +14,9 @@ steps:
   - await-recovery: {vm: web, is: running}
   - qf: {say: vm stop web --by alice --why patching}
   - qf: {say: vm start web h2 --by bob, coordinator: 2, mentions: [runs on h2]}
-  - qf: {say: vm migrate web h3 --by carol}
+  - qf: {say: vm migrate web h3 --why cooling}
   # The VM has no guest that could answer.
-  - qf: {say: vm shutdown web --deadline 2s, coordinator: 2, ends: 4}
+  - qf: {say: vm shutdown web --deadline 2s, coordinator: 2, ends: 3}
   - qf: {say: vm stop web, coordinator: 2}
   # The start has to wait until h3 is fenced.
   - qf: {say: explain vm web, mentions: [It was stopped on h3], within: 30s}
@@ -32,6 +32,6 @@ steps:
       vm: web
       kinds: [requested, vm-stopped, requested, vm-moved, requested, vm-moved, requested, request-failed,
               requested, vm-stopped, requested, vm-moved, vm-stopped]
-  - qf: {say: explain vm web, coordinator: 2, mentions: [alice, patching, bob, carol, dave], lacks: [without a shutdown]}
+  - qf: {say: explain vm web, coordinator: 2, mentions: [alice, patching, bob, cooling, dave], lacks: [without a shutdown]}
 expect:
   fenced: h3

@@ -44,7 +44,7 @@ public final class Mutants {
                         FailoverMutants.all(),
                         RecoveryMutants.all(),
                         ReturnMutants.all(),
-                        StopMutants.all(),
+                        StopMutants.all(), IntentMutants.ofOutcomes(), IntentMutants.ofLaterActs(),
                         MigrationMutants.all(),
                         PlacementMutants.all(),
                         DirectPermitMutants.all(),

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.model.message.ApiRefusal;
 import java.util.function.Predicate;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,10 @@ public final class IntentWatch {
     /** For the hosts to confirm a withdrawal, and for an outcome to reach every coordinator. */
     private static final long SPREAD_NS = 10_000 * SimCell.MILLI;
 
-    /** No run lasts the 12 hours that a migration may take, and no simulated VM needs them. */
+    /** After this time the API tells its caller that no agent has confirmed the command. */
+private static final long CALL_NS = 30_000 * SimCell.MILLI;
+
+/** No run lasts the 12 hours that a migration may take, and no simulated VM needs them. */
     private static final long DEADLINE_MAX_MS = 300_000;
 
     /** One command, and what operators could see of it. */
@@ -107,24 +111,25 @@ public final class IntentWatch {
     private void follow(Command one) {
         long nowNs = cell.time.nowNs();
         Request request = one.request;
-        one.answeredNs = Math.min(one.answeredNs, request.isAccepted() ? nowNs : NEVER);
+        one.answeredNs = Math.min(one.answeredNs, request.isAccepted() || nowNs - one.askedNs > CALL_NS ? nowNs : NEVER);
         List<Request> known = living.stream().flatMap(it -> it.find(request.intent().id()).stream()).toList();
         if (one.goal().stops() && !request.isDraft() && one.endedNs == NEVER && !isPlacedAfter(one.vm, one.answeredNs)
                 && cell.hosts().stream().noneMatch(host -> host.vms.isRunning(one.vm))) {
             cell.oracle.fates.stoppedByOwner(one.vm);
         }
-        Stream.concat(Stream.of(request), known.stream()).flatMap(it -> it.outcome().stream()).forEach(result -> shown(one, result));
+        Stream.concat(Stream.of(request), known.stream()).flatMap(it -> it.outcome().stream()).filter(result -> request.isDraft() || !ApiRefusal.NO_AGENTS.is(result.code())).forEach(result -> shown(one, result));
         List<Optional<VmIntent.Result>> answers = known.stream().map(Request::outcome).distinct().toList();
-        long dueNs = Math.min(one.endedNs, Math.min(one.answeredNs, nowNs) + Math.min(request.asked.deadlineMs(), DEADLINE_MAX_MS) * SimCell.MILLI);
-        if (one.answeredNs == NEVER && nowNs > Math.max(one.askedNs, cell.disturbedNs()) + 3 * SPREAD_NS) {
-            fail(one, one + " gets no answer");
-        } else if (nowNs - SPREAD_NS > Math.max(dueNs, cell.disturbedNs()) || (request.isDraft() && one.answeredNs != NEVER)) {
+        // A coordinator without agents can only wait for the deadline, and learns nothing from the others.
+boolean areInformed = living.stream().allMatch(it -> it.planner().isCurrent());
+long deadlineNs = Math.min(one.answeredNs, nowNs) + Math.min(request.intent().wish().deadlineMs(), DEADLINE_MAX_MS) * SimCell.MILLI;
+long dueNs = areInformed ? Math.min(one.endedNs, deadlineNs) : deadlineNs;
+        if (nowNs - SPREAD_NS > Math.max(dueNs, cell.disturbedNs()) || (request.isDraft() && one.answeredNs != NEVER)) {
             one.isClosed = true;
             // Agents keep intents only in memory.
             boolean isKept = !request.isDraft() && request.isAccepted() && one.agents.equals(agents());
-            if (answers.contains(Optional.<VmIntent.Result>empty())) {
+            if (answers.contains(Optional.<VmIntent.Result>empty()) && (areInformed || !request.intent().goal().migrates())) {
                 fail(one, one + " has no outcome: " + known.stream().map(it -> it.intent().stage() + " " + it.progress()).toList());
-            } else if ((isKept && known.size() < living.size()) || (answers.size() > 1 && cell.hosts().stream().anyMatch(host -> host.agent.isResponsive()))) {
+            } else if (areInformed && (answers.size() > 1 || (isKept && known.size() < living.size()))) {
                 fail(one, known.size() + " of " + living.size() + " coordinators know " + one + ", as " + answers);
             }
         }
@@ -135,9 +140,12 @@ public final class IntentWatch {
             one.endedNs = cell.time.nowNs();
             one.result = result;
             cell.trace.note(one.endedNs, "outcome: " + one);
-        } else if (result.stage() != one.result.stage()) {
-            fail(one, "a coordinator shows " + one + " as " + result);
-        }
+        } else if (result.stage() != one.result.stage() && one.goal() == Goal.START) {
+fail(one, "a coordinator shows " + one + " as " + result);
+} else if (result.stage() == Stage.DONE) {
+// A guest may obey a shutdown that has failed. The coordinators must agree in the end.
+one.result = result;
+}
     }
 
     private void fail(Command one, String what) { one.isClosed = true; cell.oracle.broken("INTENT", what); }

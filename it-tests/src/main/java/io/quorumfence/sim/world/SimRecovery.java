@@ -207,7 +207,9 @@ if (intents.coordinators().isEmpty()) { newest.ask(vm, wish); } else { intents.a
         return agent(host).present().orElseThrow().core.catalog().entries();
     }
 
-    SimRecoveryAgent agent(SimHost host) {
+    public boolean isStarting(SimHost host, VmId vm) { return agent(host).present().orElseThrow().core.starting().contains(vm); }
+
+SimRecoveryAgent agent(SimHost host) {
         return agents.get(host.index);
     }
 

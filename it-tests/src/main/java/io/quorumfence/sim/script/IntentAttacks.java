@@ -1,0 +1,168 @@
+package io.quorumfence.sim.script;
+
+import io.quorumfence.model.recovery.VmIntent;
+import io.quorumfence.sim.world.IntentWatch;
+import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.model.HostId;
+import java.util.List;
+import io.quorumfence.sim.world.SimRecovery;
+import java.util.function.Consumer;
+import io.quorumfence.sim.world.SimOwners;
+import org.jspecify.annotations.Nullable;
+import io.quorumfence.sim.world.SimPlanner;
+import static io.quorumfence.model.recovery.VmIntent.Stage.DONE;
+import static io.quorumfence.model.recovery.VmIntent.Stage.FAILED;
+import static io.quorumfence.sim.script.RecoveryStage.VM;
+import io.quorumfence.model.recovery.VmIntent.Goal;
+import io.quorumfence.sim.world.IntentWatch.Command;
+import io.quorumfence.coordinator.core.recovery.intent.Request;
+
+/** Operators command the VM of h1 through two coordinators. {@link IntentWatch} judges each script too. */
+final class IntentAttacks {
+    private final RecoveryStage cell = new InstalledCell(3).recovery;
+    private final SimRecovery recovery = cell.recovery;
+    private final IntentWatch intents = recovery.intents;
+    private final SimPlanner first = intents.add(cell.coordinator);
+    private final SimPlanner second = intents.add(recovery.startCoordinator());
+
+    private IntentAttacks() { cell.run(3_000); }
+
+    static List<Attack> all() {
+        return List.of(
+            attack("stop-elsewhere", "a start waits for a proof, and another coordinator gets a stop", IntentAttacks::stopElsewhere),
+            attack("stop-during-check", "a stop comes while the destination checks the VM's files", play -> play.stopDuringStart(false)),
+            attack("stop-during-launch", "a stop comes when the destination has passed its checks", play -> play.stopDuringStart(true)),
+            attack("start-needs-host", "the last host's agent is down", IntentAttacks::startNeedsHost),
+            attack("intent-outlives-coordinator", "all coordinators die after each command", IntentAttacks::outlives),
+            attack("intent-without-agents", "a coordinator loses all agents just before a stop", IntentAttacks::withoutAgents),
+attack("old-shutdown-later-virsh", "an owner restarts a VM whose guest ignores a shutdown", IntentAttacks::oldShutdown),
+            attack("old-start-later-virsh", "an owner starts and stops a VM whose start is open", IntentAttacks::oldStart),
+            attack("old-migration-later-virsh", "an owner restarts a VM whose migration is open", IntentAttacks::oldMigration));
+    }
+
+    private static Attack attack(String name, String what, Consumer<IntentAttacks> script) {
+        return new Attack(name, what, () -> {
+            IntentAttacks play = new IntentAttacks();
+            script.accept(play);
+            play.cell.within(60_000, play.intents::areClosed, "a command has no outcome");
+            return play.cell.stage.verdict();
+        });
+    }
+
+    private void stopElsewhere() {
+        destroy();
+        cell.stage.powerOff(1);
+        Command start = accepted(first, Goal.START, null);
+        mustEnd(accepted(second, Goal.STOP, null), DONE, 45_000);
+        mustEnd(start, FAILED, 10_000);
+        cell.mustHaveStarted(0, 40_000);
+    }
+
+    private void stopDuringStart(boolean isTooLate) {
+        destroy();
+        recovery.checkDelayNs = isTooLate ? 0 : 4_000 * SimCell.MILLI;
+        recovery.redeemPauseNs = isTooLate ? 4_000 * SimCell.MILLI : 0;
+        accepted(first, Goal.START, cell.h(2).id);
+        cell.within(20_000, () -> recovery.isStarting(cell.h(2), VM), "h2 gets no order");
+        mustEnd(accepted(second, Goal.STOP, null), DONE, 20_000);
+        cell.mustHaveStarted(isTooLate ? 1 : 0, 20_000);
+        must(!cell.runs(VM), "the VM runs after its stop");
+    }
+
+    private void startNeedsHost() {
+        destroy();
+        cell.h(1).agent.stop();
+        cell.run(30_000);
+        Command start = intents.ask(second, VM, new VmIntent.Wish(Goal.START, null, null, false));
+        mustEnd(start, FAILED, 10_000);
+        must(start.result().detail().contains("h1"), "the answer does not name the host: " + start);
+        cell.h(1).agent.start();
+        cell.mustHaveStarted(0, 30_000);
+    }
+
+    private void outlives() {
+        for (Goal goal : List.of(Goal.MIGRATE, Goal.SHUT_DOWN, Goal.START)) {
+            if (goal == Goal.START) { cell.stage.powerOff(2); }
+            Command command = orphaned(goal, goal == Goal.MIGRATE ? cell.h(2).id : null);
+            intents.add(recovery.startCoordinator());
+            mustEnd(command, DONE, 60_000);
+            must(cell.runs(VM) != goal.stops() && cell.h(2).vms.isRunning(VM) == goal.migrates(), command + " had no effect");
+            cell.run(3_000);
+        }
+    }
+
+    private void withoutAgents() {
+SimCell all = cell.stage.cell;
+all.hosts().forEach(host -> all.faults.cut(0, host.index, all.faults.gates(), 1));
+Request stop = first.ask(VM, new VmIntent.Wish(Goal.STOP, null, null, false));
+cell.run(30_000);
+must(!stop.isDraft() && !stop.isAccepted(), "a stop that no agent has counts as accepted, or was never admitted");
+cell.run(35_000);
+must(stop.outcome().isPresent(), "the stop has no outcome after its deadline");
+all.faults.heal();
+cell.run(20_000);
+must(cell.runs(VM), "the stop is carried out after its deadline");
+}
+
+private void oldShutdown() {
+        recovery.stops.ignoredPresses.put(VM, 1_000);
+        Command shutdown = orphaned(Goal.SHUT_DOWN, null);
+        destroy();
+        start();
+        recovery.stops.ignoredPresses.clear();
+        mustLeaveAlone(shutdown, true);
+    }
+
+    private void oldStart() {
+        destroy();
+        Command start = orphaned(Goal.START, cell.h(2).id);
+        start();
+        destroy();
+        mustLeaveAlone(start, false);
+    }
+
+    private void oldMigration() {
+        recovery.links.setupNs = 2_000 * SimCell.MILLI;
+        Command migration = orphaned(Goal.MIGRATE, cell.h(2).id);
+        destroy();
+        cell.run(10_000);
+        start();
+        mustLeaveAlone(migration, true);
+    }
+
+    private void mustLeaveAlone(Command old, boolean runs) {
+        intents.add(recovery.startCoordinator());
+        mustEnd(old, FAILED, 30_000);
+        cell.mustHaveStarted(0, 60_000);
+        must(cell.runs(VM) == runs && cell.home() == cell.h(1), old + " has undone the owner's act");
+    }
+
+    private Command accepted(SimPlanner through, Goal goal, @Nullable HostId host) {
+        Command command = intents.ask(through, VM, new VmIntent.Wish(goal, host, null, false));
+        for (int ms = 0; ms < 10_000 && !command.isAccepted(); ms++) { cell.run(1); }
+        must(command.isAccepted(), command + " gets no answer");
+        return command;
+    }
+
+    /** No coordinator lives after it is accepted. */
+    private Command orphaned(Goal goal, @Nullable HostId host) {
+        Command command = accepted(intents.coordinators().get(0), goal, host);
+        intents.coordinators().forEach(intents::kill);
+        must(command.result().equals(VmIntent.Result.OPEN), command + " has ended too soon for this script");
+        return command;
+    }
+
+    private void destroy() { cell.h(1).vms.stop(VM); cell.run(3_000); }
+
+    private void start() {
+        cell.owners.startStored(cell.h(1));
+        cell.run(3_000);
+        must(cell.h(1).vms.isRunning(VM), "virsh start fails");
+    }
+
+    private void mustEnd(Command command, VmIntent.Stage stage, long withinMs) {
+        must(cell.stage.await(withinMs, () -> command.result().stage() == stage), command + " is not " + stage);
+    }
+
+    private void must(boolean so, String otherwise) { cell.stage.must(so, "INTENT", otherwise); }
+}
