@@ -84,11 +84,15 @@ public final class SimMain {
                 description = "no seed has the install guide's settings; without it every third has")
         boolean varied;
 
-        @Option(names = "--commands", description = "every seed has recovery, and operators start, stop and migrate VMs")
-boolean commands;
+        @Option(
+                names = "--commands",
+                description = "every seed has recovery, and operators start, stop and migrate VMs")
+        boolean commands;
 
-Schedule.Wish wish() {
-if (commands && (coordinated || story != Story.ANY)) { throw new BadInput("--commands goes with neither --coordinators nor --story"); }
+        Schedule.Wish wish() {
+            if (commands && (coordinated || story != Story.ANY)) {
+                throw new BadInput("--commands goes with neither --coordinators nor --story");
+            }
             if (hosts != 0 && (hosts < 2 || hosts > 64)) {
                 throw new BadInput("--hosts is 2 to 64, not " + hosts);
             }

@@ -89,19 +89,21 @@ class CampaignTest {
         assertThat(sum.permitSeconds(1)).isPositive();
     }
 
-    @Test void operatorsCommandsBreakNothing() {
-long seeds = NIGHTLY ? 5_000 : 300;
-Schedule.Wish wish = new Schedule.Wish(0, 0, Optional.empty(), Story.ANY, false, 1, false, true);
+    @Test
+    void operatorsCommandsBreakNothing() {
+        long seeds = NIGHTLY ? 5_000 : 300;
+        Schedule.Wish wish = new Schedule.Wish(0, 0, Optional.empty(), Story.ANY, false, 1, false, true);
 
-Summary sum = run(wish, firstSeed(seeds), seeds, THREADS);
+        Summary sum = run(wish, firstSeed(seeds), seeds, THREADS);
 
-clean(sum, seeds, wish);
-assertThat(sum.checks().get("seedsWithRecovery")).isEqualTo(seeds);
-assertThat(sum.checks().get("commandsDone")).isGreaterThan(seeds);
-assertThat(sum.checks().get("commandsFailed")).isPositive();
-}
+        clean(sum, seeds, wish);
+        assertThat(sum.checks().get("seedsWithRecovery")).isEqualTo(seeds);
+        assertThat(sum.checks().get("commandsDone")).isGreaterThan(seeds);
+        assertThat(sum.checks().get("commandsFailed")).isPositive();
+    }
 
-@Test void seedsThatOnceFailedHold() throws IOException {
+    @Test
+    void seedsThatOnceFailedHold() throws IOException {
         List<String> lines = regressionSeeds();
         assertThat(lines).isNotEmpty();
         for (String line : lines) {

@@ -19,8 +19,7 @@ public final class IncidentSummaries {
     /** A host that reboots quickly is back before its VMs have restarted. */
     private static final long AFTERMATH_MS = 120_000;
 
-    private static final Set<Kind> OF_NO_INCIDENT =
-            Set.of(Kind.VM_STOPPED, Kind.REQUESTED, Kind.REQUEST_FAILED);
+    private static final Set<Kind> OF_NO_INCIDENT = Set.of(Kind.VM_STOPPED, Kind.REQUESTED, Kind.REQUEST_FAILED);
 
     private final List<Stored> all = new ArrayList<>();
     private final Map<String, Stored> latestByHost = new HashMap<>();

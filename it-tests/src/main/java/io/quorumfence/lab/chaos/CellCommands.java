@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class CellCommands {
     static final String LIVE_MIGRATION = "qf-migrate-live";
 
-private static final int REFUSED = 3;
+    private static final int REFUSED = 3;
 
     /** The time in which a VM's old host must remove its definition. */
     private static final Duration REMOVAL = Duration.ofSeconds(5);
@@ -42,11 +42,16 @@ private static final int REFUSED = 3;
             off.remove(uuid);
         }
         if (operation.kind().equals(LIVE_MIGRATION)) {
-boolean hasArrived = after.running(uuid).filter(vm -> vm.host().equals(operation.host())).isPresent();
-if (hasArrived != (said.code() == 0)) {
-log.fault("wrong-answer", operation.script() + " ended with " + said.code() + ", and the VM has " + (hasArrived ? "" : "not ") + "arrived");
-}
-} else if (operation.isOfCell()) {
+            boolean hasArrived = after.running(uuid)
+                    .filter(vm -> vm.host().equals(operation.host()))
+                    .isPresent();
+            if (hasArrived != (said.code() == 0)) {
+                log.fault(
+                        "wrong-answer",
+                        operation.script() + " ended with " + said.code() + ", and the VM has "
+                                + (hasArrived ? "" : "not ") + "arrived");
+            }
+        } else if (operation.isOfCell()) {
             (said.code() == 0 ? falseSuccess(operation, after) : needlessFailure(operation, said, before, after))
                     .ifPresent(why -> log.fault("wrong-answer", operation.script() + ": " + why));
             if (after.running(uuid).isEmpty()) {

@@ -266,8 +266,11 @@ final class OperationDraw {
                     new Operation("qf-migrate", DEFINE, other, vm, "qf vm migrate " + uuid + from + " " + other), 6);
         } else if (now.running().contains(vm)) {
             String other = otherHost(vm);
-weights.put(new Operation(CellCommands.LIVE_MIGRATION, DEFINE, other, vm, "qf vm migrate " + uuid + " " + other), 4);
-weights.put(new Operation("qf-stop", STOP, "", vm, "qf vm stop " + uuid), 5);
+            weights.put(
+                    new Operation(
+                            CellCommands.LIVE_MIGRATION, DEFINE, other, vm, "qf vm migrate " + uuid + " " + other),
+                    4);
+            weights.put(new Operation("qf-stop", STOP, "", vm, "qf vm stop " + uuid), 5);
             weights.put(new Operation("qf-shutdown", STOP, "", vm, "qf vm shutdown " + uuid + " --deadline 1s"), 1);
         }
     }

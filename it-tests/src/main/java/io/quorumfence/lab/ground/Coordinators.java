@@ -1,6 +1,5 @@
 package io.quorumfence.lab.ground;
 
-import java.util.stream.IntStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 
 /** The coordinators of a lab as processes. Each is alone on a machine of the management plane; any thread. */
 public final class Coordinators {
@@ -35,15 +35,21 @@ public final class Coordinators {
     }
 
     /** Restarts it as it was booted, but with a list of the others, and open to them. */
-public void link(int number) {
-Path config = home(number).resolve("coordinator.yaml");
-kill(number);
-try {
-Files.writeString(config, Files.readString(config).replace("127.0.0.1", "0.0.0.0"));
-Files.write(config.resolveSibling("coordinators"), IntStream.rangeClosed(1, lab.plan().coordinators()).mapToObj(one -> "http://10.77.1." + (249 + one) + ":8080").toList());
-} catch (IOException e) { throw new LabException("cannot configure " + name(number) + ": " + e.getMessage(), e); }
-spawn(number, lab.firstBuild(), List.of());
-}
+    public void link(int number) {
+        Path config = home(number).resolve("coordinator.yaml");
+        kill(number);
+        try {
+            Files.writeString(config, Files.readString(config).replace("127.0.0.1", "0.0.0.0"));
+            Files.write(
+                    config.resolveSibling("coordinators"),
+                    IntStream.rangeClosed(1, lab.plan().coordinators())
+                            .mapToObj(one -> "http://10.77.1." + (249 + one) + ":8080")
+                            .toList());
+        } catch (IOException e) {
+            throw new LabException("cannot configure " + name(number) + ": " + e.getMessage(), e);
+        }
+        spawn(number, lab.firstBuild(), List.of());
+    }
 
     /**
      * Starts one that is held when it comes to the point. The code is as it is delivered: a debugger holds it.

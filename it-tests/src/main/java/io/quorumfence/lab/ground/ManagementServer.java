@@ -21,10 +21,13 @@ public final class ManagementServer {
 
     /** The command line, as an operator has it there. */
     public Command qf(Object... words) {
-        return qfOn(1).with(words); }
+        return qfOn(1).with(words);
+    }
 
-/** The same on the machine of any coordinator. */
-public Command qfOn(int coordinator) { return Command.of(network(coordinator), checkout.cliCommand().toArray()); }
+    /** The same on the machine of any coordinator. */
+    public Command qfOn(int coordinator) {
+        return Command.of(network(coordinator), checkout.cliCommand().toArray());
+    }
 
     /** A script of docs/integrations with the environment that the manual asks for. */
     public Command recipe(String script, Object... words) {

@@ -1,11 +1,7 @@
 package io.quorumfence.lab.scenario;
 
-import io.quorumfence.lab.cell.LiveCell;
-import java.util.stream.Stream;
-import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
-import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.lab.cell.RecoveryWatch;
 import io.quorumfence.lab.ground.Command;
 import io.quorumfence.lab.ground.Coordinators;
@@ -16,8 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Steps for scenarios with automatic recovery. */
 final class RecoveryVerbs {
@@ -36,8 +36,8 @@ final class RecoveryVerbs {
         verbs.put("vm-metadata", RecoveryVerbs::metadata);
         verbs.put("stop-coordinator", (value, cast) -> coordinator(cast.coordinator(value), Coordinators::kill));
         verbs.put("start-coordinator", (value, cast) -> coordinator(cast.coordinator(value), Coordinators::start));
-verbs.put("link-coordinator", (value, cast) -> coordinator(cast.coordinator(value), Coordinators::link));
-verbs.put("same-history", RecoveryVerbs::sameHistory);
+        verbs.put("link-coordinator", (value, cast) -> coordinator(cast.coordinator(value), Coordinators::link));
+        verbs.put("same-history", RecoveryVerbs::sameHistory);
     }
 
     private static Action coordinator(int number, BiConsumer<Coordinators, Integer> action) {
@@ -51,14 +51,16 @@ verbs.put("same-history", RecoveryVerbs::sameHistory);
     private static Action qf(Yaml value, Cast cast) {
         Keys keys = value.keys("qf", "say");
         String say = keys.text("say");
-        int code = keys.number("ends", 0); int coordinator = keys.find("coordinator").map(cast::coordinator).orElse(1);
+        int code = keys.number("ends", 0);
+        int coordinator = keys.find("coordinator").map(cast::coordinator).orElse(1);
         Wanted wanted = Wanted.read(keys);
         keys.end();
         return (stage, step) -> {
             Command qf = stage.cell()
                     .lab()
                     .managementServer()
-                    .qfOn(coordinator).with((Object[]) say.split(" ", -1))
+                    .qfOn(coordinator)
+                    .with((Object[]) say.split(" ", -1))
                     .within(Duration.ofMinutes(3));
             Command.Output said = wanted.poll(qf::run, output -> output.code() == code);
             stage.cell().timeline().note("operator", "", "qf " + say, Wanted.text(said));
@@ -68,28 +70,39 @@ verbs.put("same-history", RecoveryVerbs::sameHistory);
     }
 
     private static Action sameHistory(Yaml value, Cast cast) {
-Keys keys = value.keys("same-history");
-String vm = cast.vm(keys.need("vm"));
-Map<String, Long> wanted = counted(keys.need("kinds").texts().stream());
-keys.end();
-return (stage, step) -> {
-LiveCell cell = stage.cell();
-Supplier<List<JsonNode>> stories = () -> IntStream.rangeClosed(1, cell.lab().plan().coordinators())
-  .mapToObj(number -> cell.gate().coordinator(number).read("/v1/vms/" + cell.lab().plan().uuidOf(vm)).path("steps")).distinct().toList();
-BooleanSupplier isSo = () -> {
-List<JsonNode> told = stories.get();
-return told.size() == 1 && wanted.equals(counted(told.get(0).findValuesAsText("kind").stream().filter(wanted::containsKey)));
-};
-if (!LiveCell.reached(isSo, Duration.ofSeconds(30))) {
-throw new LabException("wanted one history of " + vm + " with " + wanted + ", but found " + stories.get());
-}
-return System.nanoTime();
-};
-}
+        Keys keys = value.keys("same-history");
+        String vm = cast.vm(keys.need("vm"));
+        Map<String, Long> wanted = counted(keys.need("kinds").texts().stream());
+        keys.end();
+        return (stage, step) -> {
+            LiveCell cell = stage.cell();
+            Supplier<List<JsonNode>> stories =
+                    () -> IntStream.rangeClosed(1, cell.lab().plan().coordinators())
+                            .mapToObj(number -> cell.gate()
+                                    .coordinator(number)
+                                    .read("/v1/vms/" + cell.lab().plan().uuidOf(vm))
+                                    .path("steps"))
+                            .distinct()
+                            .toList();
+            BooleanSupplier isSo = () -> {
+                List<JsonNode> told = stories.get();
+                return told.size() == 1
+                        && wanted.equals(counted(
+                                told.get(0).findValuesAsText("kind").stream().filter(wanted::containsKey)));
+            };
+            if (!LiveCell.reached(isSo, Duration.ofSeconds(30))) {
+                throw new LabException(
+                        "wanted one history of " + vm + " with " + wanted + ", but found " + stories.get());
+            }
+            return System.nanoTime();
+        };
+    }
 
-private static Map<String, Long> counted(Stream<String> words) { return words.collect(Collectors.groupingBy(word -> word, Collectors.counting())); }
+    private static Map<String, Long> counted(Stream<String> words) {
+        return words.collect(Collectors.groupingBy(word -> word, Collectors.counting()));
+    }
 
-private static Action awaitRecovery(Yaml value, Cast cast) {
+    private static Action awaitRecovery(Yaml value, Cast cast) {
         Keys keys = value.keys("await-recovery");
         List<String> vms = cast.vms(keys.need("vm"));
         Optional<List<String>> states = keys.find("is").map(Yaml::texts);

@@ -1,10 +1,10 @@
 package io.quorumfence.sim.campaign;
 
-import io.quorumfence.sim.schedule.CommandDraw;
-import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.sim.schedule.BlocklistDraw;
+import io.quorumfence.sim.schedule.CommandDraw;
 import io.quorumfence.sim.schedule.DiskDraw;
 import io.quorumfence.sim.schedule.HealthDraw;
 import io.quorumfence.sim.schedule.Injector;
@@ -118,8 +118,8 @@ public final class Run {
         checks.put("seedsWithRecovery", recovery == null ? 0 : 1);
         checks.put("recoveryStarts", recovery == null ? 0 : recovery.starts);
         checks.put("commandsDone", recovery == null ? 0 : recovery.intents.count(VmIntent.Stage.DONE));
-checks.put("commandsFailed", recovery == null ? 0 : recovery.intents.count(VmIntent.Stage.FAILED));
-checks.put("guestResets", recovery == null ? 0 : recovery.guests.resets);
+        checks.put("commandsFailed", recovery == null ? 0 : recovery.intents.count(VmIntent.Stage.FAILED));
+        checks.put("guestResets", recovery == null ? 0 : recovery.guests.resets);
         checks.put("healthMoves", recovery == null ? 0 : recovery.hardware.moves);
         checks.put("seedsWithBlocklist", cell.ceph.isOn() ? 1 : 0);
         checks.put("blocklistEntries", cell.ceph.added);
@@ -186,12 +186,17 @@ checks.put("guestResets", recovery == null ? 0 : recovery.guests.resets);
         if (!isOver() && rest.isAnyExcused() && obstacle().isEmpty()) {
             rest.operatorStepsIn();
             comeToRest(true);
-        } awaitOutcomes(); judge(); }
+        }
+        awaitOutcomes();
+        judge();
+    }
 
-private void awaitOutcomes() {
-long endNs = cell.time.nowNs() + WAITS_NS;
-while (recovery != null && !isOver() && !recovery.intents.areClosed() && cell.time.nowNs() < endNs) { cell.time.runUntil(cell.time.nowNs() + LOOK_NS); }
-}
+    private void awaitOutcomes() {
+        long endNs = cell.time.nowNs() + WAITS_NS;
+        while (recovery != null && !isOver() && !recovery.intents.areClosed() && cell.time.nowNs() < endNs) {
+            cell.time.runUntil(cell.time.nowNs() + LOOK_NS);
+        }
+    }
 
     private void judge() {
         if (schedule.story() == Story.TOTAL_OUTAGE && (cell.resets > 0 || cell.oracle.stops.stopped > 0)) {
@@ -234,7 +239,11 @@ while (recovery != null && !isOver() && !recovery.intents.areClosed() && cell.ti
     }
 
     /** One or two. In half of the seeds the first one dies, and a new process follows if it was the only one. */
-    private void startCoordinators(SimRecovery automatic) { if (CommandDraw.isIn(schedule)) { CommandDraw.startCoordinators(schedule.seed(), cell, automatic); return; }
+    private void startCoordinators(SimRecovery automatic) {
+        if (CommandDraw.isIn(schedule)) {
+            CommandDraw.startCoordinators(schedule.seed(), cell, automatic);
+            return;
+        }
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 31 + 13);
         SimPlanner first = automatic.startCoordinator();
         boolean two = schedule.installed() ? aside.nextInt(5) == 0 : aside.nextBoolean();

@@ -1,23 +1,23 @@
 package io.quorumfence.sim.schedule;
 
-import java.util.UUID;
-import java.util.List;
-import java.util.ArrayList;
 import io.quorumfence.model.HostId;
-import io.quorumfence.sim.world.SimPlanner;
-import io.quorumfence.sim.world.SimHost;
-import java.util.SplittableRandom;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmIntent;
-import java.util.Optional;
-import java.util.Objects;
-import io.quorumfence.sim.world.SimMove;
-import io.quorumfence.sim.world.SimRecovery;
-import org.jspecify.annotations.Nullable;
-import io.quorumfence.sim.world.SimCell;
-import io.quorumfence.sim.world.IntentWatch;
 import io.quorumfence.model.recovery.VmIntent.Goal;
 import io.quorumfence.sim.schedule.Fault.Kind;
+import io.quorumfence.sim.world.IntentWatch;
+import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.sim.world.SimMove;
+import io.quorumfence.sim.world.SimPlanner;
+import io.quorumfence.sim.world.SimRecovery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operators' {@code qf vm} commands, and owners' virsh between them. Drawn from its own sequence. In such a fault,
@@ -28,13 +28,16 @@ public final class CommandDraw {
     private static final long SALT = 0x0c03_3a9d_0000_0001L;
     private static final long SECOND_NS = 1_000 * SimCell.MILLI;
     private static final int VMS_MAX = 100;
-    private static final List<Kind> FOR_RUNNING = List.of(Kind.QF_STOP, Kind.QF_SHUTDOWN, Kind.VIRSH_DESTROY, Kind.QF_MIGRATE, Kind.QF_MIGRATE, Kind.VIRSH_MIGRATE);
-    private static final List<Kind> FOR_STOPPED = List.of(Kind.QF_START, Kind.QF_START, Kind.QF_START, Kind.VIRSH_START, Kind.QF_MIGRATE);
+    private static final List<Kind> FOR_RUNNING = List.of(
+            Kind.QF_STOP, Kind.QF_SHUTDOWN, Kind.VIRSH_DESTROY, Kind.QF_MIGRATE, Kind.QF_MIGRATE, Kind.VIRSH_MIGRATE);
+    private static final List<Kind> FOR_STOPPED =
+            List.of(Kind.QF_START, Kind.QF_START, Kind.QF_START, Kind.VIRSH_START, Kind.QF_MIGRATE);
 
     private CommandDraw() {}
 
     public static boolean isIn(Schedule schedule) {
-        return schedule.faults().stream().anyMatch(fault -> FOR_RUNNING.contains(fault.kind()) || FOR_STOPPED.contains(fault.kind()));
+        return schedule.faults().stream()
+                .anyMatch(fault -> FOR_RUNNING.contains(fault.kind()) || FOR_STOPPED.contains(fault.kind()));
     }
 
     /** Adds bursts of commands about one VM each. Most commands suit the state that the one before asked for. */
@@ -43,14 +46,21 @@ public final class CommandDraw {
         List<Fault> faults = new ArrayList<>(plain.faults());
         for (int bursts = 1 + random.nextInt(3); bursts > 0; bursts--) {
             int vm = 1 + random.nextInt(plain.vms());
-            long atNs = Schedule.WARM_UP_NS + random.nextLong(random.nextBoolean() ? 4 * SECOND_NS : plain.faultsUntilNs() - Schedule.WARM_UP_NS);
+            long atNs = Schedule.WARM_UP_NS
+                    + random.nextLong(
+                            random.nextBoolean() ? 4 * SECOND_NS : plain.faultsUntilNs() - Schedule.WARM_UP_NS);
             boolean runs = true;
             for (int left = 2 + random.nextInt(6); left > 0 && atNs < plain.faultsUntilNs(); left--) {
                 List<Kind> kinds = runs == (random.nextInt(5) > 0) ? FOR_RUNNING : FOR_STOPPED;
                 Kind kind = kinds.get(random.nextInt(kinds.size()));
                 runs = kind == Kind.QF_MIGRATE || kind == Kind.VIRSH_MIGRATE ? runs : FOR_STOPPED.contains(kind);
                 long livesNs = random.nextInt(5) == 0 ? random.nextLong(2 * SECOND_NS) : Fault.FOR_GOOD;
-                faults.add(new Fault(kind, atNs, livesNs, random.nextInt(plain.configs().size()), vm + VMS_MAX * random.nextInt(1_000)));
+                faults.add(new Fault(
+                        kind,
+                        atNs,
+                        livesNs,
+                        random.nextInt(plain.configs().size()),
+                        vm + VMS_MAX * random.nextInt(1_000)));
                 atNs += random.nextLong((random.nextBoolean() ? 1 : 6) * SECOND_NS);
             }
         }
@@ -81,13 +91,20 @@ public final class CommandDraw {
         SimRecovery recovery = Objects.requireNonNull(cell.recovery);
         VmId vm = new VmId(new UUID(0, fault.other() % VMS_MAX));
         SplittableRandom random = new SplittableRandom(fault.other());
-        Optional<SimHost> last = recovery.owners.lastHost(vm).filter(it -> it.up && it.responds() && !it.vms.libvirtHangs);
+        Optional<SimHost> last =
+                recovery.owners.lastHost(vm).filter(it -> it.up && it.responds() && !it.vms.libvirtHangs);
         // Without hooks, nothing keeps an owner from running a VM twice.
-        Optional<SimHost> guarded = last.filter(any -> cell.hosts().stream().allMatch(it -> it.config.hook().isAsked()));
+        Optional<SimHost> guarded = last.filter(
+                any -> cell.hosts().stream().allMatch(it -> it.config.hook().isAsked()));
         switch (fault.kind()) {
             case VIRSH_DESTROY -> last.ifPresent(it -> it.vms.stop(vm));
-            case VIRSH_START -> guarded.filter(it -> recovery.domains(it).stored(vm).isPresent()).ifPresent(it -> it.vms.start(vm, SimCell.MILLI, SimCell.MILLI));
-            case VIRSH_MIGRATE -> guarded.ifPresent(it -> new SimMove(it, host, vm, SimCell.MILLI, SimCell.MILLI, random.nextLong(2 * SECOND_NS)).begin());
+            case VIRSH_START ->
+                guarded.filter(it -> recovery.domains(it).stored(vm).isPresent())
+                        .ifPresent(it -> it.vms.start(vm, SimCell.MILLI, SimCell.MILLI));
+            case VIRSH_MIGRATE ->
+                guarded.ifPresent(
+                        it -> new SimMove(it, host, vm, SimCell.MILLI, SimCell.MILLI, random.nextLong(2 * SECOND_NS))
+                                .begin());
             default -> {
                 List<SimPlanner> living = recovery.intents.coordinators();
                 SimPlanner taker = living.get(random.nextInt(living.size()));

@@ -34,7 +34,8 @@ final class FailoverDraw {
         waitsForLease = random.nextInt(sequence.isPresent() ? 8 : 2) > 0;
         isSlow = any && random.nextInt(sequence.isPresent() ? 2 : 8) == 0;
         enforces = sequence.isPresent() && random.nextBoolean();
-        recovers = (any && !wish.coordinated() && random.nextInt(sequence.isPresent() ? 4 : 16) == 0) || wish.commands();
+        recovers =
+                (any && !wish.coordinated() && random.nextInt(sequence.isPresent() ? 4 : 16) == 0) || wish.commands();
     }
 
     List<CellConfig> configs(List<CellConfig> plain) {

@@ -126,8 +126,15 @@ public record Fault(Kind kind, long atNs, long forNs, int host, int other, Optio
         AGENT_HANGS,
         /** An operator replaces the first {@code other} quorum storages. */
         STORAGE_CHANGE,
-/** From here on, only with {@code --commands}. {@code CommandDraw} says what the fields of these mean. */
-QF_START, QF_SHUTDOWN, QF_STOP, QF_MIGRATE, VIRSH_START, VIRSH_DESTROY, VIRSH_MIGRATE }
+        /** From here on, only with {@code --commands}. {@code CommandDraw} says what the fields of these mean. */
+        QF_START,
+        QF_SHUTDOWN,
+        QF_STOP,
+        QF_MIGRATE,
+        VIRSH_START,
+        VIRSH_DESTROY,
+        VIRSH_MIGRATE
+    }
 
     @Override
     public String toString() {

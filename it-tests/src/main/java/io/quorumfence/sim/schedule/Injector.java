@@ -137,8 +137,9 @@ public final class Injector {
             case SNAPSHOT, BLOCK_JOB, VM_EDITED, VM_DELETED, VM_CRASHES, STORED_START ->
                 OwnerDraw.happen(cell, Objects.requireNonNull(cell.recovery).owners, host, fault);
             case STOPPED_VMS_STARTED, HOST_BACKED_UP -> AbsenceDraw.happen(cell, host, fault);
-            case QF_START, QF_SHUTDOWN, QF_STOP, QF_MIGRATE, VIRSH_START, VIRSH_DESTROY, VIRSH_MIGRATE -> CommandDraw.happen(cell, host, fault);
-case HOST_RESTORED -> {
+            case QF_START, QF_SHUTDOWN, QF_STOP, QF_MIGRATE, VIRSH_START, VIRSH_DESTROY, VIRSH_MIGRATE ->
+                CommandDraw.happen(cell, host, fault);
+            case HOST_RESTORED -> {
                 powerLoss(host, fault);
                 AbsenceDraw.happen(cell, host, fault);
             }

@@ -72,7 +72,8 @@ public record Schedule(
             Story story,
             boolean coordinated,
             int incidents,
-            boolean varied, boolean commands) {
+            boolean varied,
+            boolean commands) {
         public static final Wish NONE = new Wish(0, Optional.empty(), Story.ANY);
 
         public Wish(int hosts, Optional<Profile> profile, Story story) {
@@ -83,10 +84,19 @@ public record Schedule(
             this(hosts, 0, profile, story, coordinated, 1, false);
         }
 
-        public Wish(int hosts, int storages, Optional<Profile> profile, Story story, boolean coordinated, int incidents, boolean varied) {
-this(hosts, storages, profile, story, coordinated, incidents, varied, false); }
+        public Wish(
+                int hosts,
+                int storages,
+                Optional<Profile> profile,
+                Story story,
+                boolean coordinated,
+                int incidents,
+                boolean varied) {
+            this(hosts, storages, profile, story, coordinated, incidents, varied, false);
+        }
 
-private boolean allowsInstalled() { return equals(new Wish(hosts, 0, Optional.empty(), Story.ANY, false, 1, false, commands));
+        private boolean allowsInstalled() {
+            return equals(new Wish(hosts, 0, Optional.empty(), Story.ANY, false, 1, false, commands));
         }
 
         /** The options that pin the same, for a replay. */
@@ -97,7 +107,8 @@ private boolean allowsInstalled() { return equals(new Wish(hosts, 0, Optional.em
             pins += incidents == 1 ? "" : " --incidents " + incidents;
             pins += story == Story.ANY ? "" : " --story " + word(story);
             pins += varied ? " --varied" : "";
-            pins += commands ? " --commands" : ""; return pins + (coordinated ? " --coordinators" : "");
+            pins += commands ? " --commands" : "";
+            return pins + (coordinated ? " --coordinators" : "");
         }
 
         private static String word(Enum<?> value) {
@@ -108,7 +119,8 @@ private boolean allowsInstalled() { return equals(new Wish(hosts, 0, Optional.em
     public static Schedule of(long seed, Wish wish) {
         Schedule plain = seed % 3 == 0 && wish.allowsInstalled()
                 ? new InstalledDraw(seed, wish.hosts()).draw()
-                : varied(seed, wish); return wish.commands() ? CommandDraw.addedTo(plain) : plain;
+                : varied(seed, wish);
+        return wish.commands() ? CommandDraw.addedTo(plain) : plain;
     }
 
     /** How many storages its change of storages adds. */

@@ -94,7 +94,8 @@ public record Attack(String name, String what, Supplier<String> script) {
         return Stream.of(
                 RecoveryAttacks.all(),
                 ReturnAttacks.all(),
-                StopAttacks.all(), IntentAttacks.all(),
+                StopAttacks.all(),
+                IntentAttacks.all(),
                 MaintenanceAttacks.all(),
                 MigrationAttacks.all(),
                 PlacementAttacks.all(),

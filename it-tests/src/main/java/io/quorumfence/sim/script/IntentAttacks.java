@@ -1,21 +1,21 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.model.recovery.VmIntent;
-import io.quorumfence.sim.world.IntentWatch;
-import io.quorumfence.sim.world.SimCell;
-import io.quorumfence.model.HostId;
-import java.util.List;
-import io.quorumfence.sim.world.SimRecovery;
-import java.util.function.Consumer;
-import io.quorumfence.sim.world.SimOwners;
-import org.jspecify.annotations.Nullable;
-import io.quorumfence.sim.world.SimPlanner;
 import static io.quorumfence.model.recovery.VmIntent.Stage.DONE;
 import static io.quorumfence.model.recovery.VmIntent.Stage.FAILED;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
-import io.quorumfence.model.recovery.VmIntent.Goal;
-import io.quorumfence.sim.world.IntentWatch.Command;
+
 import io.quorumfence.coordinator.core.recovery.intent.Request;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.VmIntent;
+import io.quorumfence.model.recovery.VmIntent.Goal;
+import io.quorumfence.sim.world.IntentWatch;
+import io.quorumfence.sim.world.IntentWatch.Command;
+import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimPlanner;
+import io.quorumfence.sim.world.SimRecovery;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Operators command the VM of h1 through two coordinators. {@link IntentWatch} judges each script too. */
 final class IntentAttacks {
@@ -25,19 +25,45 @@ final class IntentAttacks {
     private final SimPlanner first = intents.add(cell.coordinator);
     private final SimPlanner second = intents.add(recovery.startCoordinator());
 
-    private IntentAttacks() { cell.run(3_000); }
+    private IntentAttacks() {
+        cell.run(3_000);
+    }
 
     static List<Attack> all() {
         return List.of(
-            attack("stop-elsewhere", "a start waits for a proof, and another coordinator gets a stop", IntentAttacks::stopElsewhere),
-            attack("stop-during-check", "a stop comes while the destination checks the VM's files", play -> play.stopDuringStart(false)),
-            attack("stop-during-launch", "a stop comes when the destination has passed its checks", play -> play.stopDuringStart(true)),
-            attack("start-needs-host", "the last host's agent is down", IntentAttacks::startNeedsHost),
-            attack("intent-outlives-coordinator", "all coordinators die after each command", IntentAttacks::outlives),
-            attack("intent-without-agents", "a coordinator loses all agents just before a stop", IntentAttacks::withoutAgents),
-attack("old-shutdown-later-virsh", "an owner restarts a VM whose guest ignores a shutdown", IntentAttacks::oldShutdown),
-            attack("old-start-later-virsh", "an owner starts and stops a VM whose start is open", IntentAttacks::oldStart),
-            attack("old-migration-later-virsh", "an owner restarts a VM whose migration is open", IntentAttacks::oldMigration));
+                attack(
+                        "stop-elsewhere",
+                        "a start waits for a proof, and another coordinator gets a stop",
+                        IntentAttacks::stopElsewhere),
+                attack(
+                        "stop-during-check",
+                        "a stop comes while the destination checks the VM's files",
+                        play -> play.stopDuringStart(false)),
+                attack(
+                        "stop-during-launch",
+                        "a stop comes when the destination has passed its checks",
+                        play -> play.stopDuringStart(true)),
+                attack("start-needs-host", "the last host's agent is down", IntentAttacks::startNeedsHost),
+                attack(
+                        "intent-outlives-coordinator",
+                        "all coordinators die after each command",
+                        IntentAttacks::outlives),
+                attack(
+                        "intent-without-agents",
+                        "a coordinator loses all agents just before a stop",
+                        IntentAttacks::withoutAgents),
+                attack(
+                        "old-shutdown-later-virsh",
+                        "an owner restarts a VM whose guest ignores a shutdown",
+                        IntentAttacks::oldShutdown),
+                attack(
+                        "old-start-later-virsh",
+                        "an owner starts and stops a VM whose start is open",
+                        IntentAttacks::oldStart),
+                attack(
+                        "old-migration-later-virsh",
+                        "an owner restarts a VM whose migration is open",
+                        IntentAttacks::oldMigration));
     }
 
     private static Attack attack(String name, String what, Consumer<IntentAttacks> script) {
@@ -82,29 +108,35 @@ attack("old-shutdown-later-virsh", "an owner restarts a VM whose guest ignores a
 
     private void outlives() {
         for (Goal goal : List.of(Goal.MIGRATE, Goal.SHUT_DOWN, Goal.START)) {
-            if (goal == Goal.START) { cell.stage.powerOff(2); }
+            if (goal == Goal.START) {
+                cell.stage.powerOff(2);
+            }
             Command command = orphaned(goal, goal == Goal.MIGRATE ? cell.h(2).id : null);
             intents.add(recovery.startCoordinator());
             mustEnd(command, DONE, 60_000);
-            must(cell.runs(VM) != goal.stops() && cell.h(2).vms.isRunning(VM) == goal.migrates(), command + " had no effect");
+            must(
+                    cell.runs(VM) != goal.stops() && cell.h(2).vms.isRunning(VM) == goal.migrates(),
+                    command + " had no effect");
             cell.run(3_000);
         }
     }
 
     private void withoutAgents() {
-SimCell all = cell.stage.cell;
-all.hosts().forEach(host -> all.faults.cut(0, host.index, all.faults.gates(), 1));
-Request stop = first.ask(VM, new VmIntent.Wish(Goal.STOP, null, null, false));
-cell.run(30_000);
-must(!stop.isDraft() && !stop.isAccepted(), "a stop that no agent has counts as accepted, or was never admitted");
-cell.run(35_000);
-must(stop.outcome().isPresent(), "the stop has no outcome after its deadline");
-all.faults.heal();
-cell.run(20_000);
-must(cell.runs(VM), "the stop is carried out after its deadline");
-}
+        SimCell all = cell.stage.cell;
+        all.hosts().forEach(host -> all.faults.cut(0, host.index, all.faults.gates(), 1));
+        Request stop = first.ask(VM, new VmIntent.Wish(Goal.STOP, null, null, false));
+        cell.run(30_000);
+        must(
+                !stop.isDraft() && !stop.isAccepted(),
+                "a stop that no agent has counts as accepted, or was never admitted");
+        cell.run(35_000);
+        must(stop.outcome().isPresent(), "the stop has no outcome after its deadline");
+        all.faults.heal();
+        cell.run(20_000);
+        must(cell.runs(VM), "the stop is carried out after its deadline");
+    }
 
-private void oldShutdown() {
+    private void oldShutdown() {
         recovery.stops.ignoredPresses.put(VM, 1_000);
         Command shutdown = orphaned(Goal.SHUT_DOWN, null);
         destroy();
@@ -139,7 +171,9 @@ private void oldShutdown() {
 
     private Command accepted(SimPlanner through, Goal goal, @Nullable HostId host) {
         Command command = intents.ask(through, VM, new VmIntent.Wish(goal, host, null, false));
-        for (int ms = 0; ms < 10_000 && !command.isAccepted(); ms++) { cell.run(1); }
+        for (int ms = 0; ms < 10_000 && !command.isAccepted(); ms++) {
+            cell.run(1);
+        }
         must(command.isAccepted(), command + " gets no answer");
         return command;
     }
@@ -152,7 +186,10 @@ private void oldShutdown() {
         return command;
     }
 
-    private void destroy() { cell.h(1).vms.stop(VM); cell.run(3_000); }
+    private void destroy() {
+        cell.h(1).vms.stop(VM);
+        cell.run(3_000);
+    }
 
     private void start() {
         cell.owners.startStored(cell.h(1));
@@ -164,5 +201,7 @@ private void oldShutdown() {
         must(cell.stage.await(withinMs, () -> command.result().stage() == stage), command + " is not " + stage);
     }
 
-    private void must(boolean so, String otherwise) { cell.stage.must(so, "INTENT", otherwise); }
+    private void must(boolean so, String otherwise) {
+        cell.stage.must(so, "INTENT", otherwise);
+    }
 }

@@ -39,7 +39,10 @@ final class InventoryAttacks {
                 attack("stopped-vm-differs", "two hosts define it differently", InventoryAttacks::differs),
                 attack("stopped-vm-start-fails", "libvirt recovers afterwards", InventoryAttacks::startFails),
                 attack("stopped-vm-destination-dies", "it holds the permit", InventoryAttacks::destinationDies),
-                attack("stopped-vm-coordinator-dies", "another one completes the start", InventoryAttacks::coordinatorDies),
+                attack(
+                        "stopped-vm-coordinator-dies",
+                        "another one completes the start",
+                        InventoryAttacks::coordinatorDies),
                 attack("stopped-vm-move-breaks", "the destination dies", InventoryAttacks::moveBreaks),
                 attack("stopped-vm-started-twice", "two coordinators name two hosts", InventoryAttacks::twice),
                 attack("stopped-vm-ran-unheard", "only a heartbeat tells of it", InventoryAttacks::ranUnheard));

@@ -1,23 +1,23 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.model.message.ApiRefusal;
-import java.util.function.Predicate;
-import java.util.List;
-import java.util.Map;
-import io.quorumfence.model.HostId;
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.Optional;
-import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.VmIntent;
-import java.util.HashMap;
-import io.quorumfence.model.recovery.VmOrigin;
-import java.util.stream.Stream;
-import io.quorumfence.model.recovery.Catalog;
-import java.util.HashSet;
 import io.quorumfence.coordinator.core.recovery.intent.Request;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.model.recovery.VmIntent.Goal;
 import io.quorumfence.model.recovery.VmIntent.Stage;
+import io.quorumfence.model.recovery.VmOrigin;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Gives operators' commands to coordinators, and judges their answers by what really happens to the VMs. */
 public final class IntentWatch {
@@ -27,9 +27,9 @@ public final class IntentWatch {
     private static final long SPREAD_NS = 10_000 * SimCell.MILLI;
 
     /** After this time the API tells its caller that no agent has confirmed the command. */
-private static final long CALL_NS = 30_000 * SimCell.MILLI;
+    private static final long CALL_NS = 30_000 * SimCell.MILLI;
 
-/** No run lasts the 12 hours that a migration may take, and no simulated VM needs them. */
+    /** No run lasts the 12 hours that a migration may take, and no simulated VM needs them. */
     private static final long DEADLINE_MAX_MS = 300_000;
 
     /** One command, and what operators could see of it. */
@@ -43,6 +43,7 @@ private static final long CALL_NS = 30_000 * SimCell.MILLI;
 
         /** Until its caller has an answer, other acts are concurrent with it. */
         private long answeredNs = NEVER;
+
         private long endedNs = NEVER;
         private VmIntent.Result result = VmIntent.Result.OPEN;
         private boolean isClosed;
@@ -51,19 +52,30 @@ private static final long CALL_NS = 30_000 * SimCell.MILLI;
             this.taker = taker;
             this.request = request;
             vm = request.intent().vm();
-            wasOff = recovery.history.last(vm, IntentWatch::isRunOrStop)
-                    .filter(last -> last.kind == VmChange.Kind.STOP && cell.hosts().stream().allMatch(host -> !host.up || last.isFedTo(host))).isPresent();
+            wasOff = recovery.history
+                    .last(vm, IntentWatch::isRunOrStop)
+                    .filter(last -> last.kind == VmChange.Kind.STOP
+                            && cell.hosts().stream().allMatch(host -> !host.up || last.isFedTo(host)))
+                    .isPresent();
         }
 
-        public boolean isAccepted() { return request.isAccepted(); }
+        public boolean isAccepted() {
+            return request.isAccepted();
+        }
 
         /** The first outcome that any coordinator has shown. */
-        public VmIntent.Result result() { return result; }
+        public VmIntent.Result result() {
+            return result;
+        }
 
-        private Goal goal() { return request.asked.goal(); }
+        private Goal goal() {
+            return request.asked.goal();
+        }
 
-        @Override public String toString() {
-            return goal().word() + " " + request.intent().id() + " of " + vm + " (asked at " + askedNs / SimCell.MILLI + " ms, " + result.stage() + " " + result.detail() + ")";
+        @Override
+        public String toString() {
+            return goal().word() + " " + request.intent().id() + " of " + vm + " (asked at " + askedNs / SimCell.MILLI
+                    + " ms, " + result.stage() + " " + result.detail() + ")";
         }
     }
 
@@ -78,20 +90,30 @@ private static final long CALL_NS = 30_000 * SimCell.MILLI;
     /** The runs that an operator's stop has reached. */
     private final Set<VmChange> ordered = new HashSet<>();
 
-    IntentWatch(SimCell cell, SimRecovery recovery) { this.cell = cell; this.recovery = recovery; }
+    IntentWatch(SimCell cell, SimRecovery recovery) {
+        this.cell = cell;
+        this.recovery = recovery;
+    }
 
-    public SimPlanner add(SimPlanner coordinator) { living.add(coordinator); return coordinator; }
+    public SimPlanner add(SimPlanner coordinator) {
+        living.add(coordinator);
+        return coordinator;
+    }
 
     public void kill(SimPlanner coordinator) {
         look();
         cell.trace.note(cell.time.nowNs(), "### a coordinator dies");
         coordinator.kill();
         living.remove(coordinator);
-        commands.stream().filter(one -> one.taker == coordinator).forEach(one -> one.answeredNs = Math.min(one.answeredNs, cell.time.nowNs()));
+        commands.stream()
+                .filter(one -> one.taker == coordinator)
+                .forEach(one -> one.answeredNs = Math.min(one.answeredNs, cell.time.nowNs()));
         cell.disturb();
     }
 
-    public List<SimPlanner> coordinators() { return List.copyOf(living); }
+    public List<SimPlanner> coordinators() {
+        return List.copyOf(living);
+    }
 
     public Command ask(SimPlanner through, VmId vm, VmIntent.Wish wish) {
         look();
@@ -101,34 +123,58 @@ private static final long CALL_NS = 30_000 * SimCell.MILLI;
         return command;
     }
 
-    public int count(Stage stage) { return (int) commands.stream().filter(one -> one.result.stage() == stage).count(); }
+    public int count(Stage stage) {
+        return (int)
+                commands.stream().filter(one -> one.result.stage() == stage).count();
+    }
 
     /** Whether every command has been judged to its end. */
-    public boolean areClosed() { return commands.stream().allMatch(one -> one.isClosed); }
+    public boolean areClosed() {
+        return commands.stream().allMatch(one -> one.isClosed);
+    }
 
-    void look() { commands.stream().filter(one -> !one.isClosed).forEach(this::follow); }
+    void look() {
+        commands.stream().filter(one -> !one.isClosed).forEach(this::follow);
+    }
 
     private void follow(Command one) {
         long nowNs = cell.time.nowNs();
         Request request = one.request;
-        one.answeredNs = Math.min(one.answeredNs, request.isAccepted() || nowNs - one.askedNs > CALL_NS ? nowNs : NEVER);
-        List<Request> known = living.stream().flatMap(it -> it.find(request.intent().id()).stream()).toList();
-        if (one.goal().stops() && !request.isDraft() && one.endedNs == NEVER && !isPlacedAfter(one.vm, one.answeredNs)
+        one.answeredNs =
+                Math.min(one.answeredNs, request.isAccepted() || nowNs - one.askedNs > CALL_NS ? nowNs : NEVER);
+        List<Request> known = living.stream()
+                .flatMap(it -> it.find(request.intent().id()).stream())
+                .toList();
+        if (one.goal().stops()
+                && !request.isDraft()
+                && one.endedNs == NEVER
+                && !isPlacedAfter(one.vm, one.answeredNs)
                 && cell.hosts().stream().noneMatch(host -> host.vms.isRunning(one.vm))) {
             cell.oracle.fates.stoppedByOwner(one.vm);
         }
-        Stream.concat(Stream.of(request), known.stream()).flatMap(it -> it.outcome().stream()).filter(result -> request.isDraft() || !ApiRefusal.NO_AGENTS.is(result.code())).forEach(result -> shown(one, result));
-        List<Optional<VmIntent.Result>> answers = known.stream().map(Request::outcome).distinct().toList();
+        Stream.concat(Stream.of(request), known.stream())
+                .flatMap(it -> it.outcome().stream())
+                .filter(result -> request.isDraft() || !ApiRefusal.NO_AGENTS.is(result.code()))
+                .forEach(result -> shown(one, result));
+        List<Optional<VmIntent.Result>> answers =
+                known.stream().map(Request::outcome).distinct().toList();
         // A coordinator without agents can only wait for the deadline, and learns nothing from the others.
-boolean areInformed = living.stream().allMatch(it -> it.planner().isCurrent());
-long deadlineNs = Math.min(one.answeredNs, nowNs) + Math.min(request.intent().wish().deadlineMs(), DEADLINE_MAX_MS) * SimCell.MILLI;
-long dueNs = areInformed ? Math.min(one.endedNs, deadlineNs) : deadlineNs;
+        boolean areInformed = living.stream().allMatch(it -> it.planner().isCurrent());
+        long deadlineNs = Math.min(one.answeredNs, nowNs)
+                + Math.min(request.intent().wish().deadlineMs(), DEADLINE_MAX_MS) * SimCell.MILLI;
+        long dueNs = areInformed ? Math.min(one.endedNs, deadlineNs) : deadlineNs;
         if (nowNs - SPREAD_NS > Math.max(dueNs, cell.disturbedNs()) || (request.isDraft() && one.answeredNs != NEVER)) {
             one.isClosed = true;
             // Agents keep intents only in memory.
             boolean isKept = !request.isDraft() && request.isAccepted() && one.agents.equals(agents());
-            if (answers.contains(Optional.<VmIntent.Result>empty()) && (areInformed || !request.intent().goal().migrates())) {
-                fail(one, one + " has no outcome: " + known.stream().map(it -> it.intent().stage() + " " + it.progress()).toList());
+            if (answers.contains(Optional.<VmIntent.Result>empty())
+                    && (areInformed || !request.intent().goal().migrates())) {
+                fail(
+                        one,
+                        one + " has no outcome: "
+                                + known.stream()
+                                        .map(it -> it.intent().stage() + " " + it.progress())
+                                        .toList());
             } else if (areInformed && (answers.size() > 1 || (isKept && known.size() < living.size()))) {
                 fail(one, known.size() + " of " + living.size() + " coordinators know " + one + ", as " + answers);
             }
@@ -141,36 +187,54 @@ long dueNs = areInformed ? Math.min(one.endedNs, deadlineNs) : deadlineNs;
             one.result = result;
             cell.trace.note(one.endedNs, "outcome: " + one);
         } else if (result.stage() != one.result.stage() && one.goal() == Goal.START) {
-fail(one, "a coordinator shows " + one + " as " + result);
-} else if (result.stage() == Stage.DONE) {
-// A guest may obey a shutdown that has failed. The coordinators must agree in the end.
-one.result = result;
-}
+            fail(one, "a coordinator shows " + one + " as " + result);
+        } else if (result.stage() == Stage.DONE) {
+            // A guest may obey a shutdown that has failed. The coordinators must agree in the end.
+            one.result = result;
+        }
     }
 
-    private void fail(Command one, String what) { one.isClosed = true; cell.oracle.broken("INTENT", what); }
+    private void fail(Command one, String what) {
+        one.isClosed = true;
+        cell.oracle.broken("INTENT", what);
+    }
 
     private List<Integer> agents() {
-        return cell.hosts().stream().map(host -> host.agent.isUp() ? host.agent.process() : -1).toList();
+        return cell.hosts().stream()
+                .map(host -> host.agent.isUp() ? host.agent.process() : -1)
+                .toList();
     }
 
-    void placedByOwner(VmId vm) { look(); placedNs.put(vm, cell.time.nowNs()); }
+    void placedByOwner(VmId vm) {
+        look();
+        placedNs.put(vm, cell.time.nowNs());
+    }
 
-    private boolean isPlacedAfter(VmId vm, long atNs) { return placedNs.getOrDefault(vm, 0L) > atNs; }
+    private boolean isPlacedAfter(VmId vm, long atNs) {
+        return placedNs.getOrDefault(vm, 0L) > atNs;
+    }
 
     void startsByRecovery(SimHost on, VmId vm) {
         List<Command> starts = of(vm, goal -> goal == Goal.START);
         for (Command one : of(vm, goal -> !goal.migrates())) {
-            boolean saidOff = one.goal().stops() ? one.result.stage() == Stage.DONE
-                    : one.result.stage() == Stage.FAILED && one.wasOff && lastRun(vm).filter(run -> run.atNs > one.askedNs).isEmpty();
-            boolean isAskedAgain = isPlacedAfter(vm, one.askedNs) || starts.stream().anyMatch(other -> other.request != one.request
-                    && (one.goal().stops() ? other.answeredNs : other.endedNs) > one.askedNs);
+            boolean saidOff = one.goal().stops()
+                    ? one.result.stage() == Stage.DONE
+                    : one.result.stage() == Stage.FAILED
+                            && one.wasOff
+                            && lastRun(vm).filter(run -> run.atNs > one.askedNs).isEmpty();
+            boolean isAskedAgain = isPlacedAfter(vm, one.askedNs)
+                    || starts.stream()
+                            .anyMatch(other -> other.request != one.request
+                                    && (one.goal().stops() ? other.answeredNs : other.endedNs) > one.askedNs);
             if (saidOff && !isAskedAgain) {
                 fail(one, "recovery starts the VM on " + on.id + " after " + one);
             }
         }
-        recovery.history.last(vm, IntentWatch::isRunOrStop)
-                .filter(last -> last.kind == VmChange.Kind.STOP && last.isKnownTo(on) && lastRun(vm).filter(ordered::contains).isEmpty())
+        recovery.history
+                .last(vm, IntentWatch::isRunOrStop)
+                .filter(last -> last.kind == VmChange.Kind.STOP
+                        && last.isKnownTo(on)
+                        && lastRun(vm).filter(ordered::contains).isEmpty())
                 .ifPresent(stop -> requireLater(starts, stop.atNs, "started on " + on.id));
     }
 
@@ -182,23 +246,34 @@ one.result = result;
     void migrates(SimHost from, VmId vm, HostId to) {
         Catalog catalog = recovery.catalog(from);
         VmOrigin.Home assigned = new VmOrigin.Home(to, VmOrigin.Cause.REQUESTED);
-        if (catalog.vm(vm).filter(entry -> catalog.origin(entry).homes().contains(assigned)).isPresent()) {
+        if (catalog.vm(vm)
+                .filter(entry -> catalog.origin(entry).homes().contains(assigned))
+                .isPresent()) {
             requireLater(of(vm, Goal::migrates), placedNs.getOrDefault(vm, 0L), "migrated to " + to);
         }
     }
 
     private void requireLater(List<Command> causes, long ownersActNs, String act) {
         if (!causes.isEmpty() && causes.stream().allMatch(one -> one.answeredNs <= ownersActNs)) {
-            cell.oracle.broken("INTENT", "a VM is " + act + " against its owner's act at " + ownersActNs / SimCell.MILLI + " ms, which followed " + causes);
+            cell.oracle.broken(
+                    "INTENT",
+                    "a VM is " + act + " against its owner's act at " + ownersActNs / SimCell.MILLI
+                            + " ms, which followed " + causes);
         }
     }
 
     private List<Command> of(VmId vm, Predicate<Goal> goals) {
         look();
-        return commands.stream().filter(one -> one.vm.equals(vm) && goals.test(one.goal())).toList();
+        return commands.stream()
+                .filter(one -> one.vm.equals(vm) && goals.test(one.goal()))
+                .toList();
     }
 
-    private Optional<VmChange> lastRun(VmId vm) { return recovery.history.last(vm, change -> change.kind == VmChange.Kind.RUN); }
+    private Optional<VmChange> lastRun(VmId vm) {
+        return recovery.history.last(vm, change -> change.kind == VmChange.Kind.RUN);
+    }
 
-    private static boolean isRunOrStop(VmChange change) { return change.kind == VmChange.Kind.RUN || change.kind == VmChange.Kind.STOP; }
+    private static boolean isRunOrStop(VmChange change) {
+        return change.kind == VmChange.Kind.RUN || change.kind == VmChange.Kind.STOP;
+    }
 }

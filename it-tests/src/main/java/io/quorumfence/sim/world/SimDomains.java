@@ -162,7 +162,8 @@ public final class SimDomains implements VmEvents {
     @Override
     public void began(VmId vm) {
         VmSpec spec = prepared.remove(vm);
-        if (spec == null) { recovery.intents.placedByOwner(vm);
+        if (spec == null) {
+            recovery.intents.placedByOwner(vm);
             spec = stored(vm).orElseGet(() -> recovery.owners.create(host, vm));
         }
         recovery.guests.booted(vm);

@@ -182,7 +182,8 @@ final class SimHypervisor {
         }
         VmSpec spec = recovery.images.read(launch.definition().live());
         recovery.starts++;
-        recovery.intents.startsByRecovery(host, spec.vm()); recovery.watch.startsByRecovery(host, spec);
+        recovery.intents.startsByRecovery(host, spec.vm());
+        recovery.watch.startsByRecovery(host, spec);
         Optional<VmSpec> toStore = Optional.of(launch.definition().persistent())
                 .filter(text -> !text.isEmpty())
                 .map(recovery.images::read);

@@ -48,7 +48,8 @@ final class SimMigrations {
     }
 
     private void migrate(RecoveryCalls.Migrate order, End<HostCommand.Done> end) {
-        recovery.migrations++; recovery.intents.migrates(host, order.vm(), order.destination());
+        recovery.migrations++;
+        recovery.intents.migrates(host, order.vm(), order.destination());
         SimTransfer transfer = new SimTransfer(recovery.links, host, host.cell.host(order.destination()), order.vm());
         transfer.allowPause(
                 Math.min(transfer.allowedPauseMs(), order.limitsOrDefault().maxPauseMs()));

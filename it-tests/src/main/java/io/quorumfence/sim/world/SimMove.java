@@ -161,7 +161,10 @@ public final class SimMove {
             });
             return;
         }
-        if (transfer == null && from.cell.recovery != null) { from.cell.recovery.intents.placedByOwner(vm); } from.vms.handOver(vm, to);
+        if (transfer == null && from.cell.recovery != null) {
+            from.cell.recovery.intents.placedByOwner(vm);
+        }
+        from.vms.handOver(vm, to);
         from.after(confirmNs, () -> {
             if (from.vms.isHandedOver(vm)) {
                 from.vms.stop(vm);

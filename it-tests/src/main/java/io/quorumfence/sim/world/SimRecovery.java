@@ -1,15 +1,14 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.agent.recovery.core.VmLookup;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
-import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmIntent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +29,8 @@ public final class SimRecovery {
     public final SimOwners owners;
     public final SimGuests guests;
     public final SimHardware hardware;
-    public final SimLinks links; public final IntentWatch intents;
+    public final SimLinks links;
+    public final IntentWatch intents;
     public final SimStops stops = new SimStops(this);
 
     /** Starts that recovery handed to libvirt. */
@@ -75,7 +75,8 @@ public final class SimRecovery {
         owners = new SimOwners(cell, this);
         guests = new SimGuests(cell);
         hardware = new SimHardware(cell);
-        links = new SimLinks(cell); intents = new IntentWatch(cell, this);
+        links = new SimLinks(cell);
+        intents = new IntentWatch(cell, this);
         watch = new DefinitionWatch(cell, this);
         for (SimHost host : cell.hosts()) {
             domains.add(new SimDomains(host, this));
@@ -132,8 +133,12 @@ public final class SimRecovery {
     /** As {@code qf vm start}, through a living coordinator. */
     public void askToStart(VmId vm) {
         SimPlanner newest = planners.get(planners.size() - 1);
-VmIntent.Wish wish = new VmIntent.Wish(VmIntent.Goal.START, null, null, false);
-if (intents.coordinators().isEmpty()) { newest.ask(vm, wish); } else { intents.ask(intents.coordinators().get(0), vm, wish); }
+        VmIntent.Wish wish = new VmIntent.Wish(VmIntent.Goal.START, null, null, false);
+        if (intents.coordinators().isEmpty()) {
+            newest.ask(vm, wish);
+        } else {
+            intents.ask(intents.coordinators().get(0), vm, wish);
+        }
     }
 
     /** As {@code qf vm define --force}, with this definition or else the catalog's. */
@@ -207,9 +212,11 @@ if (intents.coordinators().isEmpty()) { newest.ask(vm, wish); } else { intents.a
         return agent(host).present().orElseThrow().core.catalog().entries();
     }
 
-    public boolean isStarting(SimHost host, VmId vm) { return agent(host).present().orElseThrow().core.starting().contains(vm); }
+    public boolean isStarting(SimHost host, VmId vm) {
+        return agent(host).present().orElseThrow().core.starting().contains(vm);
+    }
 
-SimRecoveryAgent agent(SimHost host) {
+    SimRecoveryAgent agent(SimHost host) {
         return agents.get(host.index);
     }
 
@@ -230,7 +237,8 @@ SimRecoveryAgent agent(SimHost host) {
 
     private void tick() {
         domains.forEach(SimDomains::look);
-        guests.look(); intents.look();
+        guests.look();
+        intents.look();
         follow();
         history.look(host -> !host.vms.libvirtHangs
                 && agent(host)

@@ -66,7 +66,12 @@ public final class SimStops {
 
     private void carryOut(SimHost host, GuestStops.Step step, boolean byOwner) {
         VmId vm = step.vm();
-        host.note(step.toString()); if (byOwner && host.vms.domainId(vm) == step.id() && recovery.domains(host).isSettled(vm)) { recovery.intents.stopsForOperator(host, vm); }
+        host.note(step.toString());
+        if (byOwner
+                && host.vms.domainId(vm) == step.id()
+                && recovery.domains(host).isSettled(vm)) {
+            recovery.intents.stopsForOperator(host, vm);
+        }
         switch (step.means()) {
             case POWER_BUTTON -> {
                 askedNs.putIfAbsent(vm, host.cell.time.nowNs());

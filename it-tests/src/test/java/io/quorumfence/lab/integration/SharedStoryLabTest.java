@@ -6,7 +6,6 @@ import io.quorumfence.config.Profile;
 import io.quorumfence.lab.api.CoordinatorApi;
 import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.lab.ground.Checkout;
-import io.quorumfence.lab.ground.Lab;
 import io.quorumfence.lab.ground.LabPlan;
 import io.quorumfence.lab.ground.Labs;
 import io.quorumfence.lab.watch.Timeline;
@@ -103,10 +102,10 @@ class SharedStoryLabTest {
                 .asString()
                 .matches("2 VMs were running again after [^.]+\\.");
         assertThat(returned.read("/v1/vms/v1").path("steps").findValuesAsText("kind"))
-                .endsWith("failed", "suspected", "fenced", "allow", "vm-moved");
+                .filteredOn(kind -> !kind.equals("vm-up"))
+                .containsExactly("failed", "suspected", "fenced", "allow", "vm-moved");
         assertThat(story(cell, 1)).doesNotContain("permit-exists", "Stop the VM");
     }
-
 
     private static String story(LiveCell cell, int number) {
         CoordinatorApi api = cell.gate().coordinator(number);

@@ -65,7 +65,8 @@ public final class CellConditions {
 
     private final LongUnaryOperator wallMs;
     private final IncidentTracker tracker;
-    private final VmRuns runs; private final IntentEvents intents;
+    private final VmRuns runs;
+    private final IntentEvents intents;
     private final StorageStall stall = new StorageStall();
     private final PlannedWork planned = new PlannedWork();
     private final TwoWriters writers = new TwoWriters();
@@ -82,7 +83,8 @@ public final class CellConditions {
     public CellConditions(LongUnaryOperator wallMs) {
         this.wallMs = wallMs;
         tracker = new IncidentTracker(wallMs);
-        runs = new VmRuns(tracker); intents = new IntentEvents(tracker);
+        runs = new VmRuns(tracker);
+        intents = new IntentEvents(tracker);
     }
 
     /** What the pictures since the last call have found to have happened, oldest first. */
@@ -217,7 +219,8 @@ public final class CellConditions {
             VmNames names,
             VmReasons reasons,
             List<Alert> shown) {
-        recovery.ifPresent(planner -> intents.next(planner, wallMs.applyAsLong(view.nowNs()), view.nowNs())); int incidents = tracker.all().size();
+        recovery.ifPresent(planner -> intents.next(planner, wallMs.applyAsLong(view.nowNs()), view.nowNs()));
+        int incidents = tracker.all().size();
         inputs.observe(List.of(VmConditions.inputs(view, recovery), inCloud, shown, incidents), view.nowNs());
         if (!inputs.isCurrent(derived) || incidents > 0 || !runs.isSettled()) {
             derived = inputs.stamp();

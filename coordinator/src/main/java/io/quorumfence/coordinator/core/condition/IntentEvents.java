@@ -1,13 +1,13 @@
 package io.quorumfence.coordinator.core.condition;
 
-import io.quorumfence.model.recovery.VmIntent;
+import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.Phrases;
-import java.util.HashSet;
 import io.quorumfence.model.recovery.IntentBook;
+import io.quorumfence.model.recovery.VmIntent;
+import java.util.HashSet;
 import java.util.Set;
-import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
 
 /** Tells the tracker what operators have asked of VMs, and what has failed. {@link VmRuns} tells what was done. */
 final class IntentEvents {
@@ -15,28 +15,47 @@ final class IntentEvents {
     private final Set<String> open = new HashSet<>();
     private long sequence;
 
-    IntentEvents(IncidentTracker tracker) { this.tracker = tracker; }
+    IntentEvents(IncidentTracker tracker) {
+        this.tracker = tracker;
+    }
 
     /** A new process tells the intents of a whole day again, and the history knows them by their ids. */
     void next(Planner planner, long nowMs, long nowNs) {
-        if (planner.intents().sequence() == sequence) { return; }
+        if (planner.intents().sequence() == sequence) {
+            return;
+        }
         for (IntentBook.Aged row : planner.intents().book().since(sequence, nowNs)) {
             VmIntent intent = row.intent();
-            planner.catalog().described(intent.vm()).ifPresent(entry -> tell(intent, entry.at().host(), nowMs));
+            planner.catalog()
+                    .described(intent.vm())
+                    .ifPresent(entry -> tell(intent, entry.at().host(), nowMs));
         }
         sequence = planner.intents().sequence();
     }
 
     private void tell(VmIntent intent, HostId host, long nowMs) {
         VmIntent.Author author = intent.author();
+        boolean isNamed = !author.by().equals("unknown");
         if (open.add(intent.id())) {
-            String text = author.by() + " asked to " + wish(intent) + (author.why().isEmpty() ? "" : " (" + author.why() + ")") + ".";
-            tracker.emit(Kind.REQUESTED, host, intent.vm(), null, text, "intent " + intent.id(), Math.min(author.atMs(), nowMs));
+            String text = (isNamed ? author.by() : "An operator") + " asked to " + wish(intent)
+                    + (author.why().isEmpty() ? "" : " (" + author.why() + ")") + ".";
+            tracker.emit(
+                    Kind.REQUESTED,
+                    host,
+                    intent.vm(),
+                    null,
+                    text,
+                    "intent " + intent.id(),
+                    Math.min(author.atMs(), nowMs));
         }
-        if (intent.hasEnded()) { open.remove(intent.id()); }
+        if (intent.hasEnded()) {
+            open.remove(intent.id());
+        }
         if (intent.stage() == VmIntent.Stage.FAILED) {
-            String text = "The request of " + author.by() + " to " + wish(intent) + " was not carried out: " + Phrases.ended(intent.result().detail());
-            tracker.emit(Kind.REQUEST_FAILED, host, intent.vm(), null, text, "the failure of intent " + intent.id(), null);
+            String text = "The request" + (isNamed ? " of " + author.by() : "") + " to " + wish(intent)
+                    + " was not carried out: " + Phrases.ended(intent.result().detail());
+            tracker.emit(
+                    Kind.REQUEST_FAILED, host, intent.vm(), null, text, "the failure of intent " + intent.id(), null);
         }
     }
 

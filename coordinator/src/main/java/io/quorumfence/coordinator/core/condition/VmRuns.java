@@ -51,6 +51,7 @@ final class VmRuns {
     /** @param cause completes "because"; empty if an owner or an operator has stopped the VM */
     private record End(Kind kind, String cause, IncidentTracker.@Nullable Open incident) {
         static final End STOPPED = new End(Kind.VM_STOPPED, "", null);
+        static final End MISSED = new End(Kind.VM_STOPPED, "its cause is not recorded", null);
         static final End CRASHED = new End(Kind.VM_ENDED, "it crashed", null);
     }
 
@@ -70,6 +71,7 @@ final class VmRuns {
         @Nullable
         Long unsettledMs;
 
+        long number;
         String downCode = "";
         boolean isMigrating;
 
@@ -78,7 +80,13 @@ final class VmRuns {
 
         Run(HostId host, @Nullable VmEntry entry) {
             this.host = host;
-            this.entry = entry;
+            Optional.ofNullable(entry).ifPresent(this::take);
+        }
+
+        /** To forget a VM gives its last run a new number, which not every coordinator sees before the end. */
+        void take(VmEntry latest) {
+            number = entry == null || latest.state() == VmEntry.State.RUNNING ? latest.run() : number;
+            entry = latest;
         }
 
         /** An edit of a VM that is down also raises the run's number, and a restarted libvirt uses ids again. */
@@ -91,7 +99,7 @@ final class VmRuns {
 
         /** Empty where the catalog does not have the run. */
         String fact(String what) {
-            return entry == null ? "" : what + " run " + entry.run();
+            return entry == null ? "" : what + " run " + number;
         }
     }
 
@@ -169,12 +177,13 @@ final class VmRuns {
                 && (hasEnded
                         || state == VmState.DOWN
                         || state == VmState.WAITING
-                        || (entry.at().host().equals(listedOn) && !entry.awaitsDestination()))) {
+                        || ((state == VmState.MIGRATING || entry.at().host().equals(listedOn))
+                                && !entry.awaitsDestination()))) {
             run = begin(id, run, new Run(entry.at().host(), entry), look);
         }
         boolean isOfRun = entry != null && entry.at().host().equals(run.host) && !run.isFollowedBy(entry);
         if (entry != null && isOfRun && !entry.awaitsDestination()) {
-            run.entry = entry;
+            run.take(entry);
         }
         boolean isStopped =
                 isOfRun && run.entry != null && run.entry.state() == VmEntry.State.STOPPED && run.end == null;
@@ -188,10 +197,7 @@ final class VmRuns {
             return begin(id, run, new Run(Objects.requireNonNull(listedOn), null), look);
         }
         if (isDown || (isStopped && vm == null && isCertain)) {
-            end(
-                    id,
-                    run,
-                    endOf(id, run, look).orElse(new End(Kind.VM_ENDED, "it ended without a shutdown", null)));
+            end(id, run, endOf(id, run, look).orElse(new End(Kind.VM_ENDED, "it ended without a shutdown", null)));
             staysDown(id, run, vm);
         }
         return run;
@@ -224,11 +230,14 @@ final class VmRuns {
                     run.host,
                     id,
                     end.incident(),
-                    text + because(end.cause()) + ".",
-                    run.fact("the end of"), end.equals(End.STOPPED) ? run.unsettledMs : null);
+                    end.equals(End.MISSED)
+                            ? "It stopped for a moment, and " + end.cause() + "."
+                            : text + because(end.cause()) + ".",
+                    run.fact("the end of"),
+                    end.equals(End.STOPPED) ? run.unsettledMs : null);
         }
         // After a power-on, the first hosts' catalogs may lack the cause.
-        if (run.end == null || (end.kind() == Kind.VM_STOPPED && !end.cause().isEmpty())) {
+        if (run.end == null || (run.entry != null && PlannedStop.owesStart(run.entry))) {
             run.end = end;
         }
     }
@@ -261,7 +270,15 @@ final class VmRuns {
         } else if (!last.isBeforeFirst
                 && !cameLive.orElse(known.orElse(End.STOPPED).equals(End.STOPPED))
                 && (known.isPresent() || last.entry != null)) {
-            end(id, last, known.orElse(End.STOPPED));
+            boolean wasPlanned =
+                    last.entry != null && look.catalog().origin(last.entry).leavesForMaintenance(last.entry);
+            end(
+                    id,
+                    last,
+                    known.orElse(
+                            wasPlanned
+                                    ? new End(Kind.VM_STOPPED, maintenance(last.host, look.catalog()), null)
+                                    : End.MISSED));
         }
         End end = last.end;
         String why = next.entry == null ? "" : whyMoved(look.catalog(), next.entry, last.host);

@@ -42,7 +42,8 @@ public final class Intents {
     private final Map<String, Followed> followed = new LinkedHashMap<>();
 
     private final Map<VmId, Long> forgottenNs = new HashMap<>();
-    private long count; private long pursuedNs;
+    private long count;
+    private long pursuedNs;
 
     /** @param process makes the ids of this coordinator unique */
     public Intents(String process, Returns returns) {
@@ -147,14 +148,22 @@ public final class Intents {
             }
             one.request.refresh(nowNs);
             if (one.pursuit.hasBegun() || one.request.intent().hasEnded()) {
-                one.request.confirm(reporting); } if (pursuedNs != nowNs) { one.request.giveUp(nowNs); }
+                one.request.confirm(reporting);
+            }
+            if (pursuedNs != nowNs) {
+                one.request.giveUp(nowNs);
+            }
         }
-        followed.values().removeIf(one -> one.request.outcome().equals(Optional.of(one.request.intent().result())));
+        followed.values()
+                .removeIf(one -> one.request
+                        .outcome()
+                        .equals(Optional.of(one.request.intent().result())));
         return replicas.share(reporting, nowNs);
     }
 
     /** Pursues the accepted intents. Call it before the decisions, which rest on what it puts into the pass. */
-    public void pursue(Pass pass, boolean isCellStopping) { pursuedNs = pass.nowNs;
+    public void pursue(Pass pass, boolean isCellStopping) {
+        pursuedNs = pass.nowNs;
         for (Followed one : followed.values()) {
             Request request = one.request;
             request.refresh(pass.nowNs);

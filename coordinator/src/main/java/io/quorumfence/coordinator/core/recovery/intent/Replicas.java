@@ -93,7 +93,8 @@ final class Replicas {
     /** Whether this version outlives the loss of any one host, as far as the agents that answer allow that. */
     boolean isKept(VmIntent intent, Set<HostId> reporting) {
         List<HostId> able = reporting.stream().filter(agents::containsKey).toList();
-        return (intent.hasEnded() || !reporting.isEmpty()) && able.stream().filter(host -> has(host, intent)).count() >= Math.min(2, able.size());
+        return (intent.hasEnded() || !reporting.isEmpty())
+                && able.stream().filter(host -> has(host, intent)).count() >= Math.min(2, able.size());
     }
 
     /** Whether the agent has this version, and had no start of the VM under way in its latest report. */

@@ -1,12 +1,12 @@
 package io.quorumfence.coordinator.core.recovery.intent;
 
-import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.VmIntent;
@@ -98,13 +98,15 @@ public final class Request {
     }
 
     /** Answers the caller after the deadline although this coordinator is blind. The true outcome may still follow. */
-void giveUp(long nowNs) {
-if (!isDraft && !intent.hasEnded() && leftMs(nowNs) < 0) {
-String why = "its deadline has passed, and no agent shows this coordinator what became of it; see qf status";
-confirmed = Optional.of(intent.with(new Result(Stage.FAILED, null, ApiRefusal.NO_AGENTS.code(), why)));
-}}
+    void giveUp(long nowNs) {
+        if (!isDraft && !intent.hasEnded() && leftMs(nowNs) < 0) {
+            String why =
+                    "its deadline has passed, and no agent shows this coordinator what became of it; see qf status";
+            confirmed = Optional.of(intent.with(new Result(Stage.FAILED, null, ApiRefusal.NO_AGENTS.code(), why)));
+        }
+    }
 
-/** Makes the draft the VM's latest intent. */
+    /** Makes the draft the VM's latest intent. */
     void accept(Wish wish, Target target, long nowNs) {
         // The wall clock only orders intents whose coordinators did not know of each other's.
         long revision = Math.max(
