@@ -2,7 +2,9 @@ package io.quorumfence.sim.campaign;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.sim.schedule.BlocklistDraw;
+import io.quorumfence.sim.schedule.CommandDraw;
 import io.quorumfence.sim.schedule.DiskDraw;
 import io.quorumfence.sim.schedule.HealthDraw;
 import io.quorumfence.sim.schedule.Injector;
@@ -115,6 +117,8 @@ public final class Run {
         checks.put("comebacks", rest.comebacks());
         checks.put("seedsWithRecovery", recovery == null ? 0 : 1);
         checks.put("recoveryStarts", recovery == null ? 0 : recovery.starts);
+        checks.put("commandsDone", recovery == null ? 0 : recovery.intents.count(VmIntent.Stage.DONE));
+        checks.put("commandsFailed", recovery == null ? 0 : recovery.intents.count(VmIntent.Stage.FAILED));
         checks.put("guestResets", recovery == null ? 0 : recovery.guests.resets);
         checks.put("healthMoves", recovery == null ? 0 : recovery.hardware.moves);
         checks.put("seedsWithBlocklist", cell.ceph.isOn() ? 1 : 0);
@@ -183,7 +187,15 @@ public final class Run {
             rest.operatorStepsIn();
             comeToRest(true);
         }
+        awaitOutcomes();
         judge();
+    }
+
+    private void awaitOutcomes() {
+        long endNs = cell.time.nowNs() + WAITS_NS;
+        while (recovery != null && !isOver() && !recovery.intents.areClosed() && cell.time.nowNs() < endNs) {
+            cell.time.runUntil(cell.time.nowNs() + LOOK_NS);
+        }
     }
 
     private void judge() {
@@ -228,6 +240,10 @@ public final class Run {
 
     /** One or two. In half of the seeds the first one dies, and a new process follows if it was the only one. */
     private void startCoordinators(SimRecovery automatic) {
+        if (CommandDraw.isIn(schedule)) {
+            CommandDraw.startCoordinators(schedule.seed(), cell, automatic);
+            return;
+        }
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 31 + 13);
         SimPlanner first = automatic.startCoordinator();
         boolean two = schedule.installed() ? aside.nextInt(5) == 0 : aside.nextBoolean();

@@ -45,6 +45,8 @@ public final class Mutants {
                         RecoveryMutants.all(),
                         ReturnMutants.all(),
                         StopMutants.all(),
+                        IntentMutants.ofOutcomes(),
+                        IntentMutants.ofLaterActs(),
                         MigrationMutants.all(),
                         PlacementMutants.all(),
                         DirectPermitMutants.all(),

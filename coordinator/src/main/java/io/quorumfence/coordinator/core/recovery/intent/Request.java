@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.VmIntent;
@@ -93,6 +94,15 @@ public final class Request {
     void confirm(Set<HostId> reporting) {
         if (isDraft ? intent.hasEnded() : replicas.isKept(intent, reporting)) {
             confirmed = Optional.of(intent);
+        }
+    }
+
+    /** Answers the caller after the deadline although this coordinator is blind. The true outcome may still follow. */
+    void giveUp(long nowNs) {
+        if (!isDraft && !intent.hasEnded() && leftMs(nowNs) < 0) {
+            String why =
+                    "its deadline has passed, and no agent shows this coordinator what became of it; see qf status";
+            confirmed = Optional.of(intent.with(new Result(Stage.FAILED, null, ApiRefusal.NO_AGENTS.code(), why)));
         }
     }
 
