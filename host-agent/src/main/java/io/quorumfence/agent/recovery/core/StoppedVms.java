@@ -109,13 +109,21 @@ final class StoppedVms {
         if (entry == null
                 || entry.home().equals(self)
                 || copies.own(vm).isPresent()
-                || KeptDefinitions.isTransient(entry)) {
+                || (KeptDefinitions.isTransient(entry) && !namesLocalDisk(stored, entry))) {
             return true;
         }
         Predicate<Copy> isEqual = copy -> copy.digest().equals(stored.digest());
         return entries.latestCopies(vm).stream().anyMatch(isEqual)
                 || (local.hasNewerEdit(entry)
                         && entries.stored(vm).on(self).filter(isEqual).isEmpty());
+    }
+
+    /** A kept definition follows its VM's disks, even to a path that means another file on this host. */
+    private static boolean namesLocalDisk(Stored stored, VmEntry entry) {
+        Machine machine = entry.machine();
+        return machine != null
+                && machine.tie().isPresent()
+                && stored.disks().stream().anyMatch(machine.disks()::contains);
     }
 
     /** The description of a VM that has just stopped waits for its storage, and the host may be about to go off. */
