@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,6 +41,10 @@ final class CellShutdownCommand implements Callable<Integer> {
 
     @Option(names = "--cancel", description = "end a shutdown, and start its VMs on the hosts that are on")
     private boolean cancel;
+
+    /** The latest answer of a coordinator. */
+    @SuppressWarnings("NullAway.Init")
+    private Received<CellStop> last;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -82,20 +85,20 @@ final class CellShutdownCommand implements Callable<Integer> {
     private int watch(Qf qf, Received<CellStop> ordered, long waitNs) throws InterruptedException {
         long limitNs = Math.min(
                 waitNs, TimeUnit.MILLISECONDS.toNanos(ordered.value().remainingMs() + 2 * StopCalls.POWER_OFF_MS));
-        AtomicReference<Received<CellStop>> last = new AtomicReference<>(ordered);
+        last = ordered;
         Wait.Look<Received<CellStop>> end = new Wait(qf, limitNs).until(Duration.ZERO, () -> {
             String progress = "no coordinator answers; the agents go on by themselves";
             try {
-                last.set(Received.get(qf, path(""), CellStop.class));
-                progress = guests(last.get().value()) + "; "
-                        + Phrases.roughly(last.get().value().remainingMs()) + " until the deadline";
+                last = Received.get(qf, path(""), CellStop.class);
+                progress = guests(last.value()) + "; "
+                        + Phrases.roughly(last.value().remainingMs()) + " until the deadline";
             } catch (CliFault silent) {
                 // The coordinators go down with their hosts.
             }
-            CellStop cell = last.get().value();
+            CellStop cell = last.value();
             boolean isDone = cell.state().equals("powering-off")
                     || (cell.state().equals("stopping-guests") && cell.running().isEmpty());
-            return new Wait.Look<>(last.get(), isDone, cell.state().equals("cancelled"), List.of(progress));
+            return new Wait.Look<>(last, isDone, cell.state().equals("cancelled"), List.of(progress));
         });
         String guests = guests(end.value().value());
         String line = switch (end.exit()) {

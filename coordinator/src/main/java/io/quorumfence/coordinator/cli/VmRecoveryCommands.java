@@ -133,8 +133,8 @@ final class VmRecoveryCommands {
                 description = "whose definition, if those of a stopped VM differ")
         private @Nullable String from;
 
-        @Option(names = "--why", paramLabel = "TEXT", description = "kept in the VM's history")
-        private @Nullable String why;
+        @Mixin
+        private AuditOptions audit = new AuditOptions();
 
         @Mixin
         private MoveWait wait = new MoveWait();
@@ -143,11 +143,11 @@ final class VmRecoveryCommands {
         public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
             Wait waiting = new Wait(qf, wait.limitNs());
-            CoordinatorClient.Answer answer = qf.client()
-                    .post(
-                            vm.path("/migrate"),
-                            ApiJson.object(new Requests.Migration(host, from, null, why)),
-                            Duration.ZERO);
+            CoordinatorClient.Answer answer = ask(qf, new Requests.Migration(host, from, audit.by, audit.why));
+            if (answer.status() == 400) {
+                // A coordinator of 0.5 refuses the author.
+                answer = ask(qf, new Requests.Migration(host, from));
+            }
             if (answer.status() != 200 || answer.text("state").equals(VmState.STOPPED.word())) {
                 return VmStartCommand.finish(qf, answer, vm, waiting, VmIntent.Goal.MOVE);
             }
@@ -176,6 +176,10 @@ final class VmRecoveryCommands {
                     .orElse(plan);
             Text.print(qf, ApiJson.object(now), lines);
             return end.exit();
+        }
+
+        private CoordinatorClient.Answer ask(Qf qf, Requests.Migration body) {
+            return qf.client().post(vm.path("/migrate"), ApiJson.object(body), Duration.ZERO);
         }
     }
 

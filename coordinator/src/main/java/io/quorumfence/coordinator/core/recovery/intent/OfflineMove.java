@@ -101,7 +101,7 @@ final class OfflineMove implements Pursuit {
         }
     }
 
-    /** Accepts the request with a source and a destination, so that all coordinators use the same, or returns why not. */
+    /** Accepts the request with one source and destination for all coordinators, or returns why not. */
     private Optional<String> choose(Pass pass, StoredVm.Copy copy) {
         if (pass.facts.isListed(vm)) {
             return Optional.of("it is just starting or ending");

@@ -157,7 +157,8 @@ final class RequestedStart implements Pursuit {
                 && !pass.facts.host(last).answers()) {
             request.withdraw(
                     "its last host, " + last
-                            + ", is up, but its agent does not answer and so cannot say that the VM is off. Start that agent, or fence the host with qf host fence "
+                            + ", is up, but its agent does not answer and so cannot say that the VM is off."
+                            + " Start that agent, or fence the host with qf host fence "
                             + last,
                     pass.nowNs);
         } else if (outlook.phase() == VmOutlook.Phase.WAITING || outlook.phase() == VmOutlook.Phase.STARTING) {

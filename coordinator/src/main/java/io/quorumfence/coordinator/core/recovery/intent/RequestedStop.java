@@ -1,6 +1,6 @@
 package io.quorumfence.coordinator.core.recovery.intent;
 
-import io.quorumfence.coordinator.config.Spans;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
@@ -14,7 +14,6 @@ import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmIntent.Goal;
 import io.quorumfence.model.recovery.VmIntent.Stage;
 import io.quorumfence.model.recovery.VmIntent.Target;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -147,7 +146,7 @@ final class RequestedStop implements Pursuit {
                 .map(entry -> request.asked.goal() == Goal.STOP
                         ? "libvirt has not ended it; check it with virsh there" + trouble(pass)
                         : "its guest has not shut down within "
-                                + Spans.show(Duration.ofMillis(request.asked.deadlineMs())) + "; qf vm stop "
+                                + Phrases.roughly(request.asked.deadlineMs()) + "; qf vm stop "
                                 + entry.profile().name() + " forces it")
                 .orElse(request.progress());
     }

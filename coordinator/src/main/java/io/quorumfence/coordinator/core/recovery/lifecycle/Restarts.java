@@ -79,19 +79,7 @@ public final class Restarts {
 
     /** Carries out each {@link Decision.Start}, and returns how far it has come. */
     public Map<VmId, VmOutlook> step(Pass pass, Function<String, Optional<Verdict>> verdicts) {
-        attempts.values().forEach(attempt -> attempt.follow(verdicts, pass.nowNs));
-        // The gate refuses every start while a host cannot list its VMs.
-        List<?> health = pass.facts.hosts().values().stream()
-                .map(host -> List.of(host.health(), host.listsAll()))
-                .toList();
-        if (!health.equals(healthSeen)) {
-            healthSeen = health;
-            attempts.values().forEach(Attempt::resetBackOff);
-        }
-        if (pace.observe(pass)) {
-            attempts.values().forEach(attempt -> attempt.cancel(pass));
-        }
-        followEarly(pass);
+        followGate(pass, verdicts);
         Map<VmId, VmOutlook> outlooks = launches.step(
                 pass,
                 openPermits(pass),
@@ -138,6 +126,22 @@ public final class Restarts {
                 demand.vm(), vm -> request(pass, demand.entry(), Optional.ofNullable(destinations.get(vm)))));
         before.values().forEach(attempt -> attempt.cancel(pass));
         return outlooks;
+    }
+
+    private void followGate(Pass pass, Function<String, Optional<Verdict>> verdicts) {
+        attempts.values().forEach(attempt -> attempt.follow(verdicts, pass.nowNs));
+        // The gate refuses every start while a host cannot list its VMs.
+        List<?> health = pass.facts.hosts().values().stream()
+                .map(host -> List.of(host.health(), host.listsAll()))
+                .toList();
+        if (!health.equals(healthSeen)) {
+            healthSeen = health;
+            attempts.values().forEach(Attempt::resetBackOff);
+        }
+        if (pace.observe(pass)) {
+            attempts.values().forEach(attempt -> attempt.cancel(pass));
+        }
+        followEarly(pass);
     }
 
     /** The destination's heartbeat can announce the new run just before its report does. That needs no operator. */

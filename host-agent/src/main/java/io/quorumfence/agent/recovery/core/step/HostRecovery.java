@@ -61,11 +61,7 @@ public final class HostRecovery {
      * @param cellOrder what the proof of this host's shutdown shall name
      */
     public record Published(
-            BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB, Optional<Long> cellOrder) {
-        public Published(BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB) {
-            this(marks, alerts, commitLimitMiB, Optional.empty());
-        }
-    }
+            BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB, Optional<Long> cellOrder) {}
 
     private final HostId self;
     private final UUID bootId;
@@ -85,8 +81,8 @@ public final class HostRecovery {
     private final RecentAlerts ownAlerts = new RecentAlerts();
 
     private BeatMarks marks = BeatMarks.NONE;
-private List<StatusMessage.Alert> alerts = List.of();
-private long commitLimitMiB = Long.MAX_VALUE;
+    private List<StatusMessage.Alert> alerts = List.of();
+    private long commitLimitMiB = Long.MAX_VALUE;
     private boolean isEnabled;
     private boolean hasHeardMarks;
     private boolean isLoaded;
@@ -127,11 +123,10 @@ private long commitLimitMiB = Long.MAX_VALUE;
     public Published published() {
 
         if (polledAlerts.hasChanged(agenda.nowNs) || ownAlerts.hasChanged(agenda.nowNs)) {
-            alerts = Stream.concat(
-                            polledAlerts.standing(agenda.nowNs), ownAlerts.standing(agenda.nowNs))
+            alerts = Stream.concat(polledAlerts.standing(agenda.nowNs), ownAlerts.standing(agenda.nowNs))
                     .toList();
-            }
-return new Published(marks, alerts, commitLimitMiB, core.shutdown().cellOrder());
+        }
+        return new Published(marks, alerts, commitLimitMiB, core.shutdown().cellOrder());
     }
 
     public List<Route> routes() {
@@ -220,8 +215,7 @@ return new Published(marks, alerts, commitLimitMiB, core.shutdown().cellOrder())
     }
 
     private void load(HostCommand.Inherited inherited) {
-        Runnable mark =
-                () -> marks = core.catalog().marks();
+        Runnable mark = () -> marks = core.catalog().marks();
         stopping.adopt(inherited.stops());
         // The beats of this process replace those that had the marks.
         CatalogFiles files = new CatalogFiles(agenda, core);
