@@ -23,6 +23,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.quorumfence.agent.app.AgentMain;
 import io.vertx.core.shareddata.SharedData;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,7 @@ class LayersLawTest {
         "io.quorumfence.config.."
     };
 
+    private static final String AGENT = "io.quorumfence.agent.recovery";
     private static final String PLANNER = "io.quorumfence.coordinator.core.recovery";
 
     /** The planner's top layer. Released names put it in one package with the values that all layers use. */
@@ -151,6 +153,13 @@ class LayersLawTest {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(belongToAnyOf(AgentMain.class), alwaysTrue())
+                // Released classes stay in these packages, both above and below their parts.
+                .ignoreDependency(resideInAPackage(AGENT), below(AGENT, "runner", "survey", "migration"))
+                .ignoreDependency(
+                        resideInAPackage(AGENT + ".core"),
+                        below(AGENT + ".core", "catalog", "run", "definition", "migration"))
+                .ignoreDependency(
+                        resideInAPackage(AGENT + ".host"), below(AGENT + ".host", "xml", "image", "firmware", "domain"))
                 .ignoreDependency(PLANNER_ENTRIES, resideInAPackage(PLANNER + "..")));
         check(noClasses()
                 .that()
@@ -169,6 +178,11 @@ class LayersLawTest {
     @Test
     void typesAreNotNamedAfterNothing() {
         check(noClasses().should().haveNameMatching(".*[.$]\\w*(Manager|Helper|Utils?|Impl)"));
+    }
+
+    private static DescribedPredicate<JavaClass> below(String parent, String... parts) {
+        return resideInAnyPackage(
+                Stream.of(parts).map(part -> parent + "." + part).toArray(String[]::new));
     }
 
     private static void check(ArchRule rule) {

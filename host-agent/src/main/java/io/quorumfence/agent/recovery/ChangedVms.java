@@ -7,6 +7,7 @@ import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.StatusFiles;
+import io.quorumfence.agent.recovery.runner.ReplicaFiles;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.ChangedVm;
 import io.quorumfence.model.recovery.Part;

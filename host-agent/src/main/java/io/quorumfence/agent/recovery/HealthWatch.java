@@ -8,6 +8,7 @@ import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.agent.recovery.core.step.HostRecovery;
 import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.Uplinks;
+import io.quorumfence.agent.recovery.runner.RecoveryRunner;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;

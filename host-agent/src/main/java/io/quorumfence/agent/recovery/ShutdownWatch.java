@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.recovery.runner.RecoveryRunner;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import java.io.IOException;

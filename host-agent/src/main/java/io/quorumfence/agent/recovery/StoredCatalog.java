@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.runner.ReplicaFiles;
 import io.quorumfence.wire.MacKeys;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

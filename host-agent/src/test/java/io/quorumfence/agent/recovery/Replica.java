@@ -6,6 +6,7 @@ import io.quorumfence.agent.recovery.core.step.Call;
 import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.agent.recovery.core.step.HostRecovery;
+import io.quorumfence.agent.recovery.runner.ReplicaFiles;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;

@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.run.Jobs;
+import io.quorumfence.agent.recovery.core.run.VmTracker;
 import io.quorumfence.agent.recovery.host.Hypervisor.StopMeans;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.PlannedStop;
@@ -29,7 +31,7 @@ public final class GuestStops {
 
     /** An order in force. Its times are on the monotonic clock, which all processes of one boot share. */
     public record Pending(Stop order, long begunNs, long deadlineNs) {
-        boolean isWithdrawn() {
+        public boolean isWithdrawn() {
             return !order.destroys() && order.deadlineMs() == 0;
         }
     }

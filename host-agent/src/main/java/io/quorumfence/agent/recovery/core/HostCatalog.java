@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.catalog.Reruns;
+import io.quorumfence.agent.recovery.core.catalog.StoredCopies;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -76,7 +78,7 @@ public final class HostCatalog {
         copies = new StoredCopies(self, catalog, this::leastStamp, this::announceStored, this::noteLife);
     }
 
-    StoredCopies copies() {
+    public StoredCopies copies() {
         return copies;
     }
 
@@ -108,7 +110,7 @@ public final class HostCatalog {
      * The definition that belongs to the VM's entry, also for a minute after a stop: the source of a migration may
      * report one before the destination has looked at the VM.
      */
-    Optional<Definition> lastDefinition(VmEntry entry) {
+    public Optional<Definition> lastDefinition(VmEntry entry) {
         return entry.state() != VmEntry.State.STOPPED
                 ? Optional.ofNullable(definitions.get(entry.vm()))
                 : Optional.ofNullable(stopped.get(entry.vm()))
@@ -131,7 +133,7 @@ public final class HostCatalog {
     }
 
     /** @param isDefinedHere without its tombstone, such a definition would pass for a new VM */
-    void forgetDeleted(Predicate<VmId> isDefinedHere, long nowNs) {
+    public void forgetDeleted(Predicate<VmId> isDefinedHere, long nowNs) {
         if (nowNs >= forgetNs
                 && needTombstones.isEmpty()
                 && peers.stream().allMatch(catalog.tombstones()::writesLives)) {
@@ -225,7 +227,7 @@ public final class HostCatalog {
     }
 
     /** Whether no host knows of a change from this one, which then has no backup to go back to. */
-    boolean isNewMember() {
+    public boolean isNewMember() {
         return catalog.isUnheardOf(self) && !fetchedFrom.isEmpty();
     }
 
@@ -252,7 +254,7 @@ public final class HostCatalog {
      *
      * @param isSeenNew this host has seen its owner define it
      */
-    Optional<HostId> missedFrom(VmId vm, boolean isSeenNew) {
+    public Optional<HostId> missedFrom(VmId vm, boolean isSeenNew) {
         return catalog.isBehind(vm)
                 .filter(host -> !(isSeenNew || hasHeardAll())
                         || catalog.latestChange(vm).isPresent()
@@ -260,7 +262,7 @@ public final class HostCatalog {
     }
 
     /** The catalog's version of the VM, if this host has published it. */
-    Optional<Machine> ownVersion(VmId vm) {
+    public Optional<Machine> ownVersion(VmId vm) {
         return catalog.isStopped(vm)
                 ? copies.usable(vm).map(StoredVm.Copy::machine)
                 : catalog.vm(vm)
@@ -269,7 +271,7 @@ public final class HostCatalog {
     }
 
     /** The digests of the versions that an edit on this host may continue, its own first. */
-    List<String> currentDigests(VmId vm) {
+    public List<String> currentDigests(VmId vm) {
         Stream<Machine> versions = catalog.isStopped(vm)
                 ? Stream.concat(copies.usable(vm).stream(), catalog.latestCopies(vm).stream())
                         .map(StoredVm.Copy::machine)
@@ -374,7 +376,7 @@ public final class HostCatalog {
     }
 
     /** Publishes the entry as a new run, which also supersedes the changes that this host knows it has missed. */
-    void publishRun(VmEntry entry, @Nullable Definition definition) {
+    public void publishRun(VmEntry entry, @Nullable Definition definition) {
         noteLife(entry, false);
         publish(entry.numbered(stamp(entry.vm()), 0), definition);
     }
@@ -383,7 +385,7 @@ public final class HostCatalog {
      * Publishes a VM that has migrated here. If recovery moved it and it is unchanged, it continues the run that its
      * source hands over. No change is announced then, so peers that miss the entry restart the VM from the source's.
      */
-    void publishArrival(Bundle.Vm known, VmEntry arrived, Definition definition) {
+    public void publishArrival(Bundle.Vm known, VmEntry arrived, Definition definition) {
         VmEntry before = known.entry();
         VmOrigin origin = catalog.origin(before);
         boolean isHandedOver = before.awaitsDestination()
@@ -418,13 +420,13 @@ public final class HostCatalog {
     }
 
     /** Publishes the entry within its run, so a host with an old catalog cannot undo a later run. */
-    void publishEdit(VmEntry entry, @Nullable Definition definition) {
+    public void publishEdit(VmEntry entry, @Nullable Definition definition) {
         keepLife(entry);
         publish(entry.numbered(entry.run(), stamp(entry.vm())), definition);
     }
 
     /** Notes that recovery moves this run to the destination, or keeps it there after all. */
-    void noteMove(VmEntry entry, HostId destination, boolean hostShutsDown) {
+    public void noteMove(VmEntry entry, HostId destination, boolean hostShutsDown) {
         // A host on which the VM has crashed may kill it again, so only an operator sends it back.
         VmOrigin.Cause unplanned =
                 entry.state() == VmEntry.State.CRASHED ? VmOrigin.Cause.DECLINED : VmOrigin.Cause.FAILURE;
@@ -435,7 +437,7 @@ public final class HostCatalog {
     }
 
     /** A VM that somebody else has brought here returns nowhere, even if it is later moved back. */
-    void noteArrival(VmEntry entry) {
+    public void noteArrival(VmEntry entry) {
         VmOrigin origin = catalog.origin(entry);
         if (!origin.explains(entry.at())) {
             merge(Bundle.of(origin.ended()));
@@ -443,7 +445,7 @@ public final class HostCatalog {
     }
 
     /** Notes an end or the result of a try, without a new stamp, unless another run has begun since the given one. */
-    void count(VmEntry of, UnaryOperator<VmEntry> change) {
+    public void count(VmEntry of, UnaryOperator<VmEntry> change) {
         find(of.vm())
                 .filter(vm -> vm.entry().run() == of.run() && vm.entry().at().equals(of.at()))
                 .ifPresent(vm -> merge(change.apply(vm.entry()), vm.definition()));
@@ -479,7 +481,7 @@ public final class HostCatalog {
     }
 
     /** No host has had this life yet, so none takes the VM for one that it has forgotten. */
-    void beginLife(VmId vm) {
+    public void beginLife(VmId vm) {
         boolean isKnown = catalog.knows(vm);
         boolean replaces =
                 !isKnown || (catalog.isDeleted(vm) && catalog.isBehind(vm).isEmpty());

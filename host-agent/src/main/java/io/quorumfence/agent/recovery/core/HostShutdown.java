@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.run.Jobs;
+import io.quorumfence.agent.recovery.core.run.VmTracker;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.Optional;

@@ -1,5 +1,9 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.catalog.StoredCopies;
+import io.quorumfence.agent.recovery.core.definition.StoredDefinitions;
+import io.quorumfence.agent.recovery.core.run.ExaminedVms;
+import io.quorumfence.agent.recovery.core.run.Jobs;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;

@@ -54,7 +54,7 @@ public record LocalCopy(
      * @param passedOn the VM's current host has had this very definition, and so its pending disks
      */
     public record Upkeep(boolean unique, List<String> pending, List<String> followed, boolean passedOn) {
-        static final Upkeep NONE = new Upkeep(false, List.of(), List.of(), false);
+        public static final Upkeep NONE = new Upkeep(false, List.of(), List.of(), false);
     }
 
     /**
@@ -65,42 +65,42 @@ public record LocalCopy(
      * @param reported the agent has told the catalog that it doubts this definition
      */
     public record Lineage(@Nullable String base, List<String> earlier, boolean reported) {
-        static final Lineage NONE = new Lineage(null, List.of(), false);
+        public static final Lineage NONE = new Lineage(null, List.of(), false);
     }
 
-    Lineage lineageOrNone() {
+    public Lineage lineageOrNone() {
         return Objects.requireNonNullElse(lineage, Lineage.NONE);
     }
 
     /** Whether it equals one of the definitions with these digests, or was made from one by edits. */
-    boolean isMadeFrom(List<String> digests) {
+    public boolean isMadeFrom(List<String> digests) {
         String base = lineageOrNone().base();
         return digests.contains(digest) || (base != null && digests.contains(base));
     }
 
     /** Whether its owner wrote it on this host while the VM was defined as in this entry on another. */
-    boolean isEditOf(VmEntry entry) {
+    public boolean isEditOf(VmEntry entry) {
         return basis.equals(basis(entry));
     }
 
-    static String basis(VmEntry entry) {
+    public static String basis(VmEntry entry) {
         Machine machine = entry.machine();
         return machine == null ? entry.profile().needs().toString() : machine.stored() + machine.disks();
     }
 
-    boolean runsIn(UUID boot) {
+    public boolean runsIn(UUID boot) {
         return standing == Standing.RUNNING && bootId.equals(boot);
     }
 
-    LocalCopy with(Lineage newLineage) {
+    public LocalCopy with(Lineage newLineage) {
         return new LocalCopy(vm, digest, disks, standing, run, basis, bootId, upkeep, newLineage);
     }
 
-    Upkeep upkeepOrNone() {
+    public Upkeep upkeepOrNone() {
         return Objects.requireNonNullElse(upkeep, Upkeep.NONE);
     }
 
-    LocalCopy with(Standing newStanding, Upkeep newUpkeep) {
+    public LocalCopy with(Standing newStanding, Upkeep newUpkeep) {
         return new LocalCopy(vm, digest, disks, newStanding, run, basis, bootId, newUpkeep, lineage);
     }
 

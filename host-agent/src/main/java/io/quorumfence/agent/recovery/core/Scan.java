@@ -56,7 +56,7 @@ public record Scan(
     }
 
     /** The description of an inactive VM, unless its definition has changed during the scan. */
-    Optional<Described> describedAsStored(VmId vm) {
+    public Optional<Described> describedAsStored(VmId vm) {
         Hypervisor.Stored defined = stored.get(vm);
         return Optional.ofNullable(described.get(vm))
                 .filter(found -> defined != null && found.description().stored().equals(defined.digest()));
@@ -101,17 +101,17 @@ public record Scan(
                     .isPresent();
         }
 
-        Optional<UUID> bootOf(HostId host) {
+        public Optional<UUID> bootOf(HostId host) {
             return record.flatMap(known -> known.host(host))
                     .map(entry -> entry.incarnation().bootId());
         }
 
-        boolean ignores(VmId vm) {
+        public boolean ignores(VmId vm) {
             return record.filter(known -> known.ignores(vm)).isPresent();
         }
 
         /** Whether the kernel that ran a VM there is proven to run it no more. */
-        boolean isOver(VmEntry.Location at) {
+        public boolean isOver(VmEntry.Location at) {
             return record.flatMap(known ->
                             known.host(at.host()).map(host -> known.isOver(host) || !isBoot(host.incarnation(), at)))
                     .orElse(false);

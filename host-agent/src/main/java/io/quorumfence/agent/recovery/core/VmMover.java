@@ -1,5 +1,9 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.migration.LinkRates;
+import io.quorumfence.agent.recovery.core.migration.MigrationSupervisor;
+import io.quorumfence.agent.recovery.core.run.Jobs;
+import io.quorumfence.agent.recovery.core.run.VmTracker;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;

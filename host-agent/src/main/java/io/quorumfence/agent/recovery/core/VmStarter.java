@@ -1,5 +1,10 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.definition.OwnerActs;
+import io.quorumfence.agent.recovery.core.definition.StoredDefinitions;
+import io.quorumfence.agent.recovery.core.run.Descriptions;
+import io.quorumfence.agent.recovery.core.run.Jobs;
+import io.quorumfence.agent.recovery.core.run.VmTracker;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.FenceToken;

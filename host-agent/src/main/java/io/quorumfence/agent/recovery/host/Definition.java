@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.recovery.host.firmware.FileSeal;
 import io.quorumfence.model.recovery.UnknownFields;
 import java.io.IOException;
 import java.util.List;

@@ -5,6 +5,11 @@ import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.agent.recovery.host.image.Checksums;
+import io.quorumfence.agent.recovery.host.image.MountProbe;
+import io.quorumfence.agent.recovery.host.xml.CpuFeatures;
+import io.quorumfence.agent.recovery.host.xml.DeviceXml;
+import io.quorumfence.agent.recovery.host.xml.DiskXml;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.model.recovery.Part;
@@ -34,8 +39,8 @@ import java.util.stream.Stream;
  * hangs does not hide the disks on the others. Thread-safe.
  */
 public final class HostResources {
-    static final String INTERFACE = Vitals.INTERFACE;
-    static final String ADDRESS = "address ";
+    public static final String INTERFACE = Vitals.INTERFACE;
+    public static final String ADDRESS = "address ";
 
     private final Executor threads;
     private final Runnable changed;
@@ -286,7 +291,7 @@ public final class HostResources {
         }));
     }
 
-    static Optional<String> path(String need, Optional<Place> place) {
+    public static Optional<String> path(String need, Optional<Place> place) {
         return need.startsWith(Part.PATH)
                 ? Optional.of(need.substring(Part.PATH.length()))
                 : place.map(Place::path).filter(path -> !path.isEmpty());

@@ -169,7 +169,7 @@ public interface Hypervisor {
     final class Aborted extends IOException {
         private static final long serialVersionUID = 1;
 
-        Aborted(Exception cause) {
+        public Aborted(Exception cause) {
             super(cause.getMessage(), cause);
         }
     }

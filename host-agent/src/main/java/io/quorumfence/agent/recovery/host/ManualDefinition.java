@@ -2,6 +2,9 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.recovery.host.domain.DomainReader;
+import io.quorumfence.agent.recovery.host.domain.DomainStart;
+import io.quorumfence.agent.recovery.host.xml.DiskXml;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.util.Set;

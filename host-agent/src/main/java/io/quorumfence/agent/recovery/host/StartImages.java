@@ -5,6 +5,8 @@ import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.Identities;
+import io.quorumfence.agent.recovery.host.image.MountProbe;
+import io.quorumfence.agent.recovery.host.xml.DiskXml;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;

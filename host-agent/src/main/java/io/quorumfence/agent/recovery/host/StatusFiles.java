@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /** Reads libvirt's files about its running VMs. They are on tmpfs, and current while a hook blocks libvirt itself. */
 public final class StatusFiles {
 
-    static final Path DIRECTORY = Path.of("/run/libvirt/qemu");
+    public static final Path DIRECTORY = Path.of("/run/libvirt/qemu");
 
     /** Far longer than a change takes to reach every catalog. */
     private static final Duration RECENT = Duration.ofSeconds(15);

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.recovery.host.domain.QemuProcess;
 import io.quorumfence.model.recovery.HostUsage;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;

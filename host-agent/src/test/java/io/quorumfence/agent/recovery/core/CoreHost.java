@@ -28,11 +28,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One of two hosts with its recovery core, and the inputs that a test gives it about one VM. */
-final class CoreHost {
+public final class CoreHost {
     static final HostId H1 = new HostId("h1");
-    static final HostId H2 = new HostId("h2");
-    static final VmId VM = new VmId(new UUID(0, 1));
-    static final UUID BOOT = new UUID(0, 1);
+    public static final HostId H2 = new HostId("h2");
+    public static final VmId VM = new VmId(new UUID(0, 1));
+    public static final UUID BOOT = new UUID(0, 1);
     static final long PERMIT = 7;
     static final long MINUTE_NS = TimeUnit.MINUTES.toNanos(1);
 

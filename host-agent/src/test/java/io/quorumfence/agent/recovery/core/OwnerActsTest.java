@@ -5,6 +5,7 @@ import static io.quorumfence.agent.recovery.core.CoreHost.VM;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.recovery.core.catalog.StoredCopies;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Definition.Extras;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;

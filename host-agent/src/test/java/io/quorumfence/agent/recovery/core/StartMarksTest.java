@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.recovery.core.catalog.StoredCopies;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;

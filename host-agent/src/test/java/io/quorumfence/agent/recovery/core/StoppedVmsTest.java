@@ -6,6 +6,8 @@ import static io.quorumfence.agent.recovery.core.CoreHost.H2;
 import static io.quorumfence.agent.recovery.core.CoreHost.VM;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.recovery.core.catalog.StoredCopies;
+import io.quorumfence.agent.recovery.core.run.ExaminedVms;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.recovery.host.xml.MemoryXml;
 import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.model.recovery.HugePages.Pool;
 import io.quorumfence.model.recovery.Part;

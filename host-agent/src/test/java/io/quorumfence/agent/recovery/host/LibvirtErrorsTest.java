@@ -8,6 +8,8 @@ import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.probe.libvirt.PrivateLibvirtd;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.agent.recovery.host.domain.DriverListing;
+import io.quorumfence.agent.recovery.host.domain.LibvirtSecrets;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;

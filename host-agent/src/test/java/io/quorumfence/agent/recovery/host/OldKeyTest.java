@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.recovery.host.firmware.FileSeal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;

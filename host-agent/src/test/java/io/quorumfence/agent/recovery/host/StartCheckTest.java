@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.recovery.host.image.Qcow2;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;

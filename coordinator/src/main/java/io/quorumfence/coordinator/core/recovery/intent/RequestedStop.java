@@ -1,12 +1,12 @@
 package io.quorumfence.coordinator.core.recovery.intent;
 
-import io.quorumfence.model.message.Phrases;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.StopCalls;

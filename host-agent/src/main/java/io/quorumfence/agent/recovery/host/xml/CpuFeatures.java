@@ -1,0 +1,137 @@
+package io.quorumfence.agent.recovery.host.xml;
+
+import io.quorumfence.agent.host.LibvirtCpus;
+import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.agent.recovery.host.Xml;
+import io.quorumfence.model.recovery.GuestCpu;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.Part.Sight;
+import io.quorumfence.model.recovery.Requirement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.libvirt.LibvirtException;
+import org.w3c.dom.Element;
+
+/**
+ * What one CPU definition means on this host, for {@link GuestCpu}. The sets hold libvirt's names of features.
+ *
+ * @param guest those of a guest that was started here. They are a subset of the host's, so an identical host has them
+ * @param host those that this host can give to a guest; empty if libvirt cannot tell
+ * @param known those for which this host's libvirt has a name; empty if that is not known
+ */
+public record CpuFeatures(Set<String> guest, Set<String> host, Set<String> known) {
+    private static final Path NAMES = Path.of("/usr/share/libvirt/cpu_map/x86_features.xml");
+    private static final Pattern NAME = Pattern.compile("<feature name=['\"]([^'\"]+)");
+
+    /** These follow from the guest's topology or kernel. Releases of libvirt and qemu differ in reporting them. */
+    private static final Set<String> NOT_OF_HOST = Set.of("ht", "cmp_legacy", "osxsave", "ospke");
+
+    /**
+     * The part of a running x86 guest, still without its features. libvirt shows a host-model CPU as it was expanded at
+     * the start, and host-passthrough and maximum without a model.
+     */
+    public static Optional<Part> part(Element running) {
+        String type = running.getAttribute("type");
+        Element os = Xml.first(running, "os", "type").orElse(running);
+        String arch = os.getAttribute("arch");
+        if (!running.hasAttribute("id")
+                || !Set.of("kvm", "qemu").contains(type)
+                || !Set.of("x86_64", "i686").contains(arch)) {
+            return Optional.empty();
+        }
+        return Xml.first(running, "cpu").map(cpu -> {
+            String model = cpu.getAttribute("mode").equals("custom") ? Xml.text(cpu, "model") : "";
+            return new Requirement.Cpu(
+                            type,
+                            arch,
+                            os.getAttribute("machine"),
+                            Xml.text(running, "devices", "emulator"),
+                            model,
+                            List.copyOf(LibvirtCpus.listed(cpu, "require", "force")),
+                            List.copyOf(LibvirtCpus.listed(cpu, "disable", "forbid")))
+                    .asPart();
+        });
+    }
+
+    /** Asks libvirt about the need of a {@link #part}. */
+    public static CpuFeatures of(String need, LibvirtCpus libvirt) throws LibvirtException, IOException {
+        Requirement.Cpu cpu = GuestCpu.named(need)
+                .filter(named -> !named.arch().isEmpty())
+                .orElseThrow(() -> new IOException("not a CPU definition: " + need));
+        Set<String> host = libvirt.ofHost(cpu.type(), cpu.arch(), cpu.machine(), cpu.emulator());
+        Set<String> guest = new TreeSet<>(cpu.model().isEmpty() ? host : libvirt.ofModel(cpu.arch(), cpu.model()));
+        guest.remove("invtsc"); // A guest that can migrate has it only if its definition asks for it.
+        guest.addAll(cpu.required());
+        guest.removeAll(cpu.disabled());
+        guest.removeAll(NOT_OF_HOST);
+        guest.retainAll(host);
+        return new CpuFeatures(guest, host, names());
+    }
+
+    private static Set<String> names() throws IOException {
+        return Files.isReadable(NAMES)
+                ? NAME.matcher(Files.readString(NAMES))
+                        .results()
+                        .map(name -> name.group(1))
+                        .collect(Collectors.toSet())
+                : Set.of();
+    }
+
+    public Place asPlace() {
+        return new Place(
+                "", Stream.of(guest, host, known).map(CpuFeatures::joined).toList());
+    }
+
+    /**
+     * For a part without features, those that it has here. Otherwise, whether this host has them. The only flaw is
+     * MISSING, because a coordinator of any release refuses a restart for most others.
+     */
+    public static Sight sight(Part part, Optional<Place> place) {
+        Optional<List<String>> found = place.map(Place::ids).filter(ids -> ids.size() == 3);
+        if (part.ids().isEmpty()) {
+            return Sight.present(found.map(ids -> ids.get(0)).filter(guest -> !guest.isEmpty()).stream()
+                    .toList());
+        }
+        Sight present = Sight.present(part.ids());
+        return found.map(ids -> objection(part.ids().get(0), ids))
+                .orElse(Optional.of("has not checked the guest's CPU features yet"))
+                .map(why -> present.flawed(Part.Flaw.MISSING, why))
+                .orElse(present);
+    }
+
+    /** A feature that only a newer libvirt can name does not count, or identical hosts would differ in an upgrade. */
+    private static Optional<String> objection(String needed, List<String> here) {
+        if (needed.equals(here.get(0))) {
+            return Optional.empty();
+        }
+        Set<String> host = split(here.get(1));
+        if (host.isEmpty()) {
+            return Optional.of("gets no CPU features from libvirt (see virsh domcapabilities there)");
+        }
+        Set<String> known = split(here.get(2));
+        List<String> missing = split(needed).stream()
+                .filter(feature -> !host.contains(feature) && (known.isEmpty() || known.contains(feature)))
+                // The message names only the first few, and the many details of nested virtualization say least.
+                .sorted(Comparator.<String, Boolean>comparing(feature -> feature.startsWith("vmx-"))
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+        return missing.isEmpty() ? Optional.empty() : Optional.of(GuestCpu.lacking(missing));
+    }
+
+    private static String joined(Set<String> features) {
+        return String.join(" ", new TreeSet<>(features));
+    }
+
+    private static Set<String> split(String features) {
+        return Stream.of(features.split(" ")).filter(name -> !name.isEmpty()).collect(Collectors.toSet());
+    }
+}

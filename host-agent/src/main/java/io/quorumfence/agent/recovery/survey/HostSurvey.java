@@ -1,0 +1,256 @@
+package io.quorumfence.agent.recovery.survey;
+
+import io.quorumfence.agent.recovery.RecoveryAgent;
+import io.quorumfence.agent.recovery.core.Obstacles;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.host.GuestAccess;
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.agent.recovery.host.LinkSpeeds;
+import io.quorumfence.agent.recovery.host.MemoryReading;
+import io.quorumfence.agent.recovery.host.MigrationAccess;
+import io.quorumfence.agent.recovery.host.StartCheck;
+import io.quorumfence.agent.recovery.host.UsageMeter;
+import io.quorumfence.model.recovery.GuestCpu;
+import io.quorumfence.model.recovery.HostUsage;
+import io.quorumfence.model.recovery.MigrationReport;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.Port;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.Vitals;
+import io.quorumfence.model.recovery.VmEntry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps looking for the parts of the cell's VMs on this host, and reports what the host can take. */
+public final class HostSurvey {
+    private static final Logger LOG = LoggerFactory.getLogger(HostSurvey.class);
+    private static final long MEASURE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long PROBE_PER_NEED_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** What a host's CPU can run changes only with its packages. */
+    private static final long CPU_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * What the cell's VMs need of a host. Scans are far more frequent than changes of the catalog.
+     *
+     * @param hidden the needs that only libvirt can locate, by kind
+     * @param examined the needs of the stopped VMs that this host is describing
+     */
+    private record Demand(
+            List<VmEntry> vms,
+            Set<String> needs,
+            Set<String> images,
+            Map<String, Set<String>> hidden,
+            boolean hasFixedPorts,
+            Set<String> examined) {
+        static Demand of(List<VmEntry> vms, Set<String> examined) {
+            Set<String> needs = new HashSet<>(2 * vms.size());
+            needs.addAll(examined);
+            for (VmEntry vm : vms) {
+                needs.addAll(vm.profile().needs());
+                Optional.ofNullable(vm.machine())
+                        .ifPresent(machine -> machine.parts().forEach(part -> needs.add(part.need())));
+            }
+            return new Demand(
+                    vms,
+                    needs,
+                    vms.stream()
+                            .flatMap(vm -> Stream.ofNullable(vm.machine()))
+                            .flatMap(machine -> machine.parts().stream())
+                            .filter(StartCheck::isImage)
+                            .map(Part::need)
+                            .collect(Collectors.toSet()),
+                    needs.stream()
+                            .filter(HostResources::needsLocating)
+                            .collect(Collectors.groupingBy(need -> need.split(" ", 2)[0] + " ", Collectors.toSet())),
+                    needs.stream().anyMatch(Port::isFixed),
+                    examined);
+        }
+    }
+
+    /** What was wrong with these VMs' parts at that version of the host's resources. */
+    private record Flaws(List<VmEntry> vms, long version, List<RecoveryCalls.Finding> findings, List<String> missing) {}
+
+    private final RecoveryAgent.Spec spec;
+    private final Hypervisor hypervisor;
+    private final HostResources resources;
+    private final Executor threads;
+    private final Optional<MigrationAccess> migrations;
+    private final Optional<GuestAccess> guests;
+    private final Set<String> locating = ConcurrentHashMap.newKeySet();
+    private final Set<String> located = ConcurrentHashMap.newKeySet();
+    private final Map<String, Place> places = new ConcurrentHashMap<>();
+    /** When libvirt last answered for all needs of a kind that concerns the CPU. */
+    private final Map<String, Long> cpusNs = new ConcurrentHashMap<>();
+
+    private volatile MemoryReading memory = MemoryReading.NONE;
+    private volatile List<RecoveryCalls.Obstacle> obstacles = List.of();
+    private Map<String, List<String>> networks = Map.of();
+    private Set<String> probed = Set.of();
+    private volatile Demand demand = Demand.of(List.of(), Set.of());
+    private long probedNs;
+    private final UsageMeter meter = new UsageMeter(Path.of("/"));
+    private volatile Optional<HostUsage> usage = Optional.empty();
+    private long measuredNs = System.nanoTime() - MEASURE_NS;
+
+    private volatile MigrationReport estimates = MigrationReport.EMPTY;
+    private Flaws flaws = new Flaws(List.of(), -1, List.of(), List.of());
+
+    public HostSurvey(RecoveryAgent.Spec spec, Hypervisor hypervisor, HostResources resources, Executor threads) {
+        this.spec = spec;
+        this.hypervisor = hypervisor;
+        this.resources = resources;
+        this.threads = threads;
+        migrations = hypervisor.migrations();
+        guests = hypervisor.guests();
+    }
+
+    /** Begins the probes that are due. The scan's thread calls it. */
+    void renew(Scan scan, List<VmEntry> vms, Set<String> examined) throws IOException {
+        memory = MemoryReading.ofHost();
+        if (!vms.equals(demand.vms) || !examined.equals(demand.examined)) {
+            demand = Demand.of(vms, examined);
+            publish(Set.of(), Map.of());
+        }
+        obstacles = Obstacles.find(vms, scan, demand.hasFixedPorts ? Listeners.read() : List.of(), spec.bootId());
+        Set<String> needs = demand.needs;
+        long nowNs = System.nanoTime();
+        if (nowNs - measuredNs >= MEASURE_NS) {
+            measuredNs = nowNs;
+            List<VmEntry> running = vms.stream()
+                    .filter(vm -> scan.active().containsKey(vm.vm()))
+                    .toList();
+            usage = meter.measure(running, nowNs);
+            migrations.ifPresent(access -> estimates = estimate(access, running));
+        }
+        boolean isDue = nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS;
+        demand.hidden.forEach((kind, hidden) -> {
+            if ((isDue || !located.containsAll(hidden)) && locating.add(kind)) {
+                threads.execute(() -> locate(kind, hidden));
+            }
+        });
+        if (isDue) {
+            resources.checkImages(demand.images);
+        }
+        if (isDue || !probed.containsAll(needs) || !resources.covers(needs)) {
+            resources.probe(needs, hypervisor.resources(), networkDevices(needs), hypervisor.hasSiteHook(), isDue);
+            probed = needs;
+            probedNs = isDue ? nowNs : probedNs;
+        }
+    }
+
+    /** After an error the last answer stands, so that a missing bridge stays known. */
+    private Map<String, List<String>> networkDevices(Set<String> needs) {
+        Set<String> names = needs.stream()
+                .filter(need -> need.startsWith(Vitals.NETWORK))
+                .map(need -> need.substring(Vitals.NETWORK.length()))
+                .collect(Collectors.toSet());
+        try {
+            networks = names.isEmpty() || guests.isEmpty()
+                    ? Map.of()
+                    : guests.get().devices(names);
+        } catch (IOException e) {
+            LOG.debug("cannot ask libvirt for the bridges of its networks: {}", e.getMessage());
+        }
+        return networks;
+    }
+
+    /** The speeds of this host's networks, and its VMs' sizes. A process includes qemu's memory, which is not sent. */
+    private MigrationReport estimate(MigrationAccess access, List<VmEntry> running) {
+        List<MigrationReport.Link> links =
+                spec.peers().doors().values().stream()
+                        .max(Comparator.comparingInt(List::size))
+                        .orElse(List.of())
+                        .stream()
+                        .map(door -> new MigrationReport.Link(
+                                door.plane().value(),
+                                LinkSpeeds.towards(door.address()).orElse(null),
+                                null))
+                        .toList();
+        List<MigrationReport.Size> sizes = running.stream()
+                .flatMap(vm -> access.usedMiB(vm.profile().name()).stream()
+                        .map(used -> new MigrationReport.Size(
+                                vm.vm(), Math.min(used, vm.profile().memoryMiB()))))
+                .toList();
+        return new MigrationReport(List.of(), links, sizes);
+    }
+
+    /** Does not block. It examines the parts again only if they or this host's resources have changed. One thread. */
+    HostCommand.Assessment assess(List<VmEntry> vms, boolean isShuttingDown) {
+        long version = resources.version();
+        if (version != flaws.version || !vms.equals(flaws.vms)) {
+            flaws = new Flaws(
+                    vms,
+                    version,
+                    RecoveryCore.findings(vms, part -> resources.beforeStart(part, resources.sight(part))),
+                    vms.stream()
+                            .flatMap(entry -> entry.profile().needs().stream())
+                            .distinct()
+                            .filter(need -> !resources.has(need))
+                            .toList());
+        }
+        MemoryReading now = memory;
+        return new HostCommand.Assessment(
+                flaws.findings,
+                flaws.missing,
+                obstacles,
+                now.totalMiB(),
+                now.availableMiB(),
+                now.hugePages(),
+                usage,
+                estimates,
+                isShuttingDown);
+    }
+
+    /** Each kind on a connection of its own, because one driver may hang, as for a pool that is being refreshed. */
+    private void locate(String kind, Set<String> needs) {
+        boolean areCpus = kind.equals(Part.CPU) || kind.equals(GuestCpu.NEED);
+        Long askedNs = cpusNs.get(kind);
+        boolean areAllDue = askedNs == null || System.nanoTime() - askedNs > CPU_NS;
+        Set<String> asked = needs.stream()
+                .filter(need ->
+                        areAllDue || places.getOrDefault(need, Place.UNKNOWN).equals(Place.UNKNOWN))
+                .collect(Collectors.toSet());
+        try {
+            if (!asked.isEmpty()) {
+                try (Hypervisor.Session session = hypervisor.connect()) {
+                    publish(asked, session.locate(asked, false));
+                }
+            }
+            if (areCpus && areAllDue) {
+                cpusNs.put(kind, System.nanoTime());
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot ask libvirt for volumes and CPU models: {}", e.getMessage());
+        } finally {
+            locating.remove(kind);
+        }
+    }
+
+    /** Also forgets what no VM needs any more. */
+    private synchronized void publish(Set<String> asked, Map<String, Place> found) {
+        located.addAll(asked);
+        located.retainAll(demand.needs);
+        places.keySet().removeAll(asked);
+        places.putAll(found);
+        places.keySet().retainAll(located);
+        resources.located(located, places);
+    }
+}

@@ -1,0 +1,133 @@
+package io.quorumfence.agent.recovery.survey;
+
+import io.quorumfence.agent.recovery.RecoveryAgent;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.host.ForcedEnds;
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.runner.RecoveryRunner;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmEntry;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+
+/** Reads the hypervisor for recovery's scans. One command is under way at a time. */
+public final class HostWatch {
+
+    private final HostId self;
+    private final UUID bootId;
+    private final Hypervisor hypervisor;
+    private final ForcedEnds forced;
+    private final HostResources resources;
+    private final ImageChains chains;
+    /** The needs of the inactive VMs in the latest scan. */
+    private final Set<String> examined = new HashSet<>();
+
+    public HostWatch(
+            RecoveryAgent.Spec spec,
+            Hypervisor hypervisor,
+            ForcedEnds forced,
+            HostResources resources,
+            ImageChains chains) {
+        self = spec.self();
+        bootId = spec.bootId();
+        this.hypervisor = hypervisor;
+        this.forced = forced;
+        this.resources = resources;
+        this.chains = chains;
+    }
+
+    public void serve(RecoveryRunner runner, Executor threads, HostSurvey survey) {
+        runner.serve(HostCommand.ListVms.class, threads, this::list);
+        runner.serve(HostCommand.Describe.class, threads, this::describe);
+        runner.run(HostCommand.Probe.class, threads, it -> survey.renew(it.scan(), it.vms(), Set.copyOf(examined)));
+        runner.serve(
+                HostCommand.Assess.class,
+                RecoveryRunner.AT_ONCE,
+                it -> survey.assess(it.vms(), forced.isShuttingDown()));
+        runner.serve(
+                HostCommand.FindCrash.class,
+                threads,
+                it -> Optional.of(it.run())
+                        .filter(run -> !forced.isFenced(run.vm()) && hypervisor.hasCrashed(run.name()))
+                        .map(run -> hypervisor.readAgain(run.firmware())));
+    }
+
+    private HostCommand.Listing list(HostCommand.ListVms command) throws IOException {
+        command.changed().forEach(hypervisor::invalidate);
+        command.changed().forEach(chains::forget);
+        HostCommand.Listing listing = new HostCommand.Listing(hypervisor.list(), hypervisor.stored());
+        chains.retain(listing.active().keySet(), listing.stored().keySet());
+        return listing;
+    }
+
+    private Scan describe(HostCommand.Describe command) throws IOException {
+        Map<VmId, Hypervisor.Active> active = command.listing().active();
+        Map<VmId, Hypervisor.Stored> stored = command.listing().stored();
+        Map<VmId, Scan.Described> described = new HashMap<>();
+        for (Map.Entry<VmId, Hypervisor.Active> one : active.entrySet()) {
+            VmId vm = one.getKey();
+            if (one.getValue().settled()) {
+                describeActive(
+                                vm,
+                                one.getValue(),
+                                Optional.ofNullable(command.published().get(vm)))
+                        .ifPresent(found -> described.put(vm, found));
+            }
+        }
+        examined.clear();
+        for (VmId vm : command.inactive()) {
+            Optional<Hypervisor.Description> defined = hypervisor.describe(vm);
+            Optional<Hypervisor.Description> whole = defined.flatMap(found -> chains.withBackingFiles(vm, found));
+            whole.or(() -> defined).stream()
+                    .flatMap(found -> found.parts().stream())
+                    .filter(part -> part.use().needsIdentity() || part.use() == Part.Use.AS_AT_HOME)
+                    .forEach(part -> examined.add(part.need()));
+            whole.ifPresent(found ->
+                    described.put(vm, new Scan.Described(found, resources.identify(found.parts()), List.of())));
+        }
+        Map<VmId, Scan.Ending> ended = new HashMap<>();
+        command.ended().forEach(run -> ended.put(run.vm(), ending(run, Optional.ofNullable(stored.get(run.vm())))));
+        return new Scan(command.begunNs(), command.cell(), active, stored, described, ended);
+    }
+
+    private Optional<Scan.Described> describeActive(VmId vm, Hypervisor.Active active, Optional<VmEntry> published)
+            throws IOException {
+        if (!published.map(VmEntry::at).equals(Optional.of(new VmEntry.Location(self, bootId, active.id())))) {
+            forced.forget(vm);
+        }
+        return hypervisor
+                .describe(vm)
+                .map(found -> new Scan.Described(
+                        found,
+                        resources.identify(found.parts()),
+                        chains.leftovers(
+                                vm,
+                                found,
+                                () -> RecoveryCore.publishedParts(published, self, found.parts()),
+                                () -> RecoveryCore.backupFiles(published))));
+    }
+
+    private Scan.Ending ending(HostCommand.LastRun run, Optional<Hypervisor.Stored> stored) {
+        Optional<Hypervisor.End> end = hypervisor.endOf(run.vm(), run.name());
+        boolean isFenced = forced.isFenced(run.vm());
+        boolean isSaved = stored.filter(Hypervisor.Stored::saved).isPresent();
+        boolean hasMigrated = !isSaved && end.equals(Optional.of(Hypervisor.End.MOVED));
+        return new Scan.Ending(
+                end,
+                isFenced,
+                !isFenced && end.isPresent() && !hasMigrated && forced.checkShutdown(),
+                hasMigrated ? List.of() : hypervisor.readAgain(run.firmware()));
+    }
+}

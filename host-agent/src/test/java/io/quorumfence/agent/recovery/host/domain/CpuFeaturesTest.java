@@ -1,0 +1,114 @@
+package io.quorumfence.agent.recovery.host.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.host.LibvirtCpus;
+import io.quorumfence.agent.probe.libvirt.PrivateLibvirtd;
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.agent.recovery.host.Xml;
+import io.quorumfence.agent.recovery.host.xml.CpuFeatures;
+import io.quorumfence.model.recovery.GuestCpu;
+import io.quorumfence.model.recovery.Part;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The CPU features of a running guest, and whether a host has them. */
+@Timeout(120)
+class CpuFeaturesTest {
+    private static final Set<String> KNOWN = Set.of("avx2", "avx512f", "pku", "vmx-ept");
+    private static final Part GUEST =
+            new Part(GuestCpu.NEED + "kvm", Part.Use.OPTIONAL, List.of("avx2 avx512f pku vmx-ept xsaves"));
+
+    private static String running(String cpu) {
+        return "<domain type='qemu' id='1'><os><type arch='x86_64' machine='pc'>hvm</type></os>" + cpu + "</domain>";
+    }
+
+    private static Part part(String cpu) throws IOException {
+        return CpuFeatures.part(Xml.parse(running(cpu))).orElseThrow();
+    }
+
+    private static String objection(Set<String> host, Set<String> known) {
+        return CpuFeatures.sight(GUEST, Optional.of(new CpuFeatures(Set.of(), host, known).asPlace()))
+                .why();
+    }
+
+    @Test
+    void onlyARunningX86GuestHasFeatures() throws IOException {
+        String xml = running("<cpu mode='host-passthrough'/>");
+        assertThat(CpuFeatures.part(Xml.parse(xml))).isPresent();
+        assertThat(CpuFeatures.part(Xml.parse(xml.replace(" id='1'", "")))).isEmpty();
+        assertThat(CpuFeatures.part(Xml.parse(xml.replace("x86_64", "aarch64"))))
+                .isEmpty();
+    }
+
+    @Test
+    void namesWhatTheHostLacks() {
+        assertThat(objection(Set.of("avx2", "xsaves"), Set.of()))
+                .isEqualTo(GuestCpu.lacking(List.of("avx512f", "pku", "vmx-ept")));
+        assertThat(objection(Set.of("avx2", "avx512f", "pku", "vmx-ept", "xsaves", "amx-tile"), Set.of()))
+                .isEmpty();
+    }
+
+    @Test
+    void aFeatureThatTheHostsLibvirtCannotNameDoesNotCount() {
+        assertThat(objection(KNOWN, KNOWN)).isEmpty();
+    }
+
+    @Test
+    void aHostThatCannotTellRefusesTheMigrationButNoRestart() {
+        assertThat(objection(Set.of(), KNOWN)).contains("no CPU features");
+        for (Part.Sight sight : List.of(
+                new HostResources(Runnable::run).sight(GUEST), CpuFeatures.sight(GUEST, Optional.of(Place.UNKNOWN)))) {
+            assertThat(sight.why()).contains("has not checked");
+            assertThat(GUEST.objection(GUEST.flawIn(sight).orElseThrow(), false))
+                    .isEmpty();
+        }
+    }
+
+    static boolean hasQemu() {
+        return PrivateLibvirtd.isPossible() && Files.exists(Path.of("/usr/bin/qemu-system-x86_64"));
+    }
+
+    @Test
+    @EnabledIf(value = "hasQemu", disabledReason = "needs root, namespaces, libvirtd and qemu")
+    void readsTheFeaturesOfEachCpuModeFromARealDaemon(@TempDir Path directory) throws Exception {
+        try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(directory)) {
+            LibvirtCpus libvirt = new LibvirtCpus(libvirtd.uriOf("qemu"));
+            Part most = part("<cpu mode='maximum'><feature policy='disable' name='aes'/></cpu>");
+            Part named = part("""
+                    <cpu mode='custom'><model>Nehalem</model><feature policy='require' name='aes'/>
+                    <feature policy='require' name='ht'/><feature policy='require' name='vmx'/>
+                    <feature policy='disable' name='popcnt'/></cpu>""");
+            CpuFeatures ofMost = CpuFeatures.of(most.need(), libvirt);
+            assertThat(ofMost.host()).contains("aes", "fpu", "sse2", "bmi2");
+            assertThat(ofMost.known()).containsAll(ofMost.host()).contains("avx512f");
+            assertThat(ofMost.guest()).contains("fpu", "popcnt", "bmi2").doesNotContain("aes");
+            assertThat(CpuFeatures.of(named.need(), libvirt).guest())
+                    .contains("fpu", "sse4.2", "aes")
+                    .doesNotContain("popcnt", "bmi2", "ht", "vmx");
+
+            Set<String> needs = Set.of(most.need(), named.need());
+            Map<String, Place> places = LibvirtPlaces.locate(libvirt, needs, false, Map.of());
+            for (Part part : List.of(most, named)) {
+                Optional<Place> here = Optional.ofNullable(places.get(part.need()));
+                Part published = new Part(
+                        part.need(), part.use(), CpuFeatures.sight(part, here).ids());
+                assertThat(published.ids()).hasSize(1);
+                assertThat(published.flawIn(CpuFeatures.sight(published, here)))
+                        .as("an identical host")
+                        .isEmpty();
+            }
+            libvirt.disconnect();
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorumfence.agent.recovery.survey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class ImageChainsTest {
+    private final ImageChains chains = new ImageChains(new HostResources(Runnable::run), work -> {}, () -> {});
+
+    private List<Machine.Leftover> scan(String... backupFiles) {
+        Hypervisor.Description found = new Hypervisor.Description(
+                new Definition("", "", false), VmProfile.plain("db", 1), List.of(), "", "", Set.of(backupFiles));
+        return chains.leftovers(new VmId(new UUID(0, 1)), found, List::of, List::of);
+    }
+
+    @Test
+    void qemuMayStillModifyABackupJustAfterItsJob() {
+        scan("/backup");
+
+        assertThat(scan()).containsExactly(new Machine.Leftover("/backup", Machine.Leftover.IN_BACKUP));
+    }
+}
