@@ -174,7 +174,6 @@ class GateFlowTest {
         bench.suspectedByAll(2_400);
         bench.h2.sees(bench.h1).aged(2_400L, 2_400L).suspected().time(true, "armed", 0L);
         bench.h3.sees(bench.h1).aged(2_400L, 2_400L).suspected().time(true, "armed", 0L);
-        bench.runMs(500);
         bench.ask();
         assertThat(bench.text()).contains("the proof is being recorded");
         bench.silent.add(bench.h3.id);
