@@ -4,8 +4,12 @@
 set -euo pipefail
 standin=/run/shutdown
 mkdir -p "$standin"
-printf '#!/bin/sh\n[ "$1" = show ] && exec cat /run/qf-lab/agent.pid\n[ "$1" = list-jobs ] && exec echo %s.target\necho stopping\n' \
-  "${1:-reboot}" >"$standin/systemctl"
+cat >"$standin/systemctl" <<END
+#!/bin/sh
+[ "\$1" = show ] && exec cat /run/qf-lab/agent.pid
+[ "\$1" = list-jobs ] && exec echo ${1:-reboot}.target
+echo stopping
+END
 chmod 755 "$standin/systemctl"
 for script in qf-drain qf-down; do
   PATH=$standin:$PATH sh "$(dirname "$0")/../../../../packaging/bin/$script"

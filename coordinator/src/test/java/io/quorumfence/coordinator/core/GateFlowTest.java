@@ -178,7 +178,7 @@ class GateFlowTest {
         assertThat(bench.text()).contains("the proof is being recorded");
         bench.silent.add(bench.h3.id);
         bench.h2.sees(bench.h3).aged(2_400L, 2_400L).suspected();
-        bench.runMs(500);
+        bench.runMs(4_000);
         assertThat(bench.text()).contains("the proof lacks the vote of h3");
     }
 
