@@ -6,6 +6,7 @@ import io.quorumfence.agent.recovery.core.step.Call;
 import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.agent.recovery.core.step.HostRecovery;
+import io.quorumfence.agent.recovery.runner.ReplicaFiles;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
@@ -26,6 +27,7 @@ final class Replica {
 
     final Map<VmId, String> names = new HashMap<>();
     final List<String> written = new ArrayList<>();
+    int mostDeletedAtOnce;
     int failingSaves;
     long nowNs;
     private final RecoveryCore core;
@@ -88,6 +90,7 @@ final class Replica {
             return Optional.of(ReplicaFiles.loadCatalog(directory, load));
         } else if (command instanceof HostCommand.SaveCatalog save) {
             ReplicaFiles.saveCatalog(directory, save);
+            mostDeletedAtOnce = Math.max(mostDeletedAtOnce, save.obsolete().size());
             written.addAll(save.files().keySet());
             return Optional.of(HostCommand.Done.DONE);
         } else if (command instanceof HostCommand.LearnNames learn) {

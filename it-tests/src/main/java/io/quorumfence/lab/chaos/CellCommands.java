@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 
 /** Checks that {@code qf vm start}, {@code migrate}, {@code shutdown} and {@code stop} have done what they say. */
 final class CellCommands {
+    static final String LIVE_MIGRATION = "qf-migrate-live";
+
     private static final int REFUSED = 3;
 
     /** The time in which a VM's old host must remove its definition. */
@@ -39,7 +41,17 @@ final class CellCommands {
         if (operation.mayStart()) {
             off.remove(uuid);
         }
-        if (operation.isOfCell()) {
+        if (operation.kind().equals(LIVE_MIGRATION)) {
+            boolean hasArrived = after.running(uuid)
+                    .filter(vm -> vm.host().equals(operation.host()))
+                    .isPresent();
+            if (hasArrived != (said.code() == 0)) {
+                log.fault(
+                        "wrong-answer",
+                        operation.script() + " ended with " + said.code() + ", and the VM has "
+                                + (hasArrived ? "" : "not ") + "arrived");
+            }
+        } else if (operation.isOfCell()) {
             (said.code() == 0 ? falseSuccess(operation, after) : needlessFailure(operation, said, before, after))
                     .ifPresent(why -> log.fault("wrong-answer", operation.script() + ": " + why));
             if (after.running(uuid).isEmpty()) {

@@ -96,6 +96,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 ReturnAttacks.all(),
                 StopAttacks.all(),
                 CellOffAttacks.all(),
+                IntentAttacks.all(),
                 MaintenanceAttacks.all(),
                 MigrationAttacks.all(),
                 PlacementAttacks.all(),

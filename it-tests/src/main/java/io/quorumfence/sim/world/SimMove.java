@@ -161,6 +161,9 @@ public final class SimMove {
             });
             return;
         }
+        if (transfer == null && from.cell.recovery != null) {
+            from.cell.recovery.intents.placedByOwner(vm);
+        }
         from.vms.handOver(vm, to);
         from.after(confirmNs, () -> {
             if (from.vms.isHandedOver(vm)) {

@@ -66,6 +66,7 @@ public final class CellConditions {
     private final LongUnaryOperator wallMs;
     private final IncidentTracker tracker;
     private final VmRuns runs;
+    private final IntentEvents intents;
     private final StorageStall stall = new StorageStall();
     private final PlannedWork planned = new PlannedWork();
     private final TwoWriters writers = new TwoWriters();
@@ -83,6 +84,7 @@ public final class CellConditions {
         this.wallMs = wallMs;
         tracker = new IncidentTracker(wallMs);
         runs = new VmRuns(tracker);
+        intents = new IntentEvents(tracker);
     }
 
     /** What the pictures since the last call have found to have happened, oldest first. */
@@ -219,13 +221,14 @@ public final class CellConditions {
             VmNames names,
             VmReasons reasons,
             List<Alert> shown) {
+        recovery.ifPresent(planner -> intents.next(planner, wallMs.applyAsLong(view.nowNs()), view.nowNs()));
         int incidents = tracker.all().size();
         inputs.observe(List.of(VmConditions.inputs(view, recovery), inCloud, shown, incidents), view.nowNs());
-        if (!inputs.isCurrent(derived) || incidents > 0) {
+        if (!inputs.isCurrent(derived) || incidents > 0 || !runs.isSettled()) {
             derived = inputs.stamp();
             vms = new VmConditions(view, recovery, inCloud, names, reasons, shown).all(tracker.vmsByHost());
             tracker.close(view, vms);
-            runs.next(view, recovery.map(Planner::catalog).orElseGet(Catalog::new), vms);
+            runs.next(view, recovery, vms, wallMs.applyAsLong(view.nowNs()));
         }
     }
 

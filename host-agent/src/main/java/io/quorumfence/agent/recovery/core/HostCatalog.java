@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.catalog.Reruns;
+import io.quorumfence.agent.recovery.core.catalog.StoredCopies;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -64,6 +66,9 @@ public final class HostCatalog {
     /** The peers whose latest feed had no lives. Only a tombstone tells them of a deletion. */
     private final Set<HostId> needTombstones = new HashSet<>();
 
+    /** This host's starts from unchanged copies, until every peer has them. Beats treat them as reruns. */
+    private final Set<Change> plainStarts = new HashSet<>();
+
     private int tombstones = TOMBSTONES;
     private long forgetNs = Long.MIN_VALUE;
 
@@ -73,7 +78,7 @@ public final class HostCatalog {
         copies = new StoredCopies(self, catalog, this::leastStamp, this::announceStored, this::noteLife);
     }
 
-    StoredCopies copies() {
+    public StoredCopies copies() {
         return copies;
     }
 
@@ -105,7 +110,7 @@ public final class HostCatalog {
      * The definition that belongs to the VM's entry, also for a minute after a stop: the source of a migration may
      * report one before the destination has looked at the VM.
      */
-    Optional<Definition> lastDefinition(VmEntry entry) {
+    public Optional<Definition> lastDefinition(VmEntry entry) {
         return entry.state() != VmEntry.State.STOPPED
                 ? Optional.ofNullable(definitions.get(entry.vm()))
                 : Optional.ofNullable(stopped.get(entry.vm()))
@@ -128,10 +133,12 @@ public final class HostCatalog {
     }
 
     /** @param isDefinedHere without its tombstone, such a definition would pass for a new VM */
-    void forgetDeleted(Predicate<VmId> isDefinedHere, long nowNs) {
-        if (nowNs >= forgetNs && needTombstones.isEmpty() && peers.stream().allMatch(catalog::writesLives)) {
+    public void forgetDeleted(Predicate<VmId> isDefinedHere, long nowNs) {
+        if (nowNs >= forgetNs
+                && needTombstones.isEmpty()
+                && peers.stream().allMatch(catalog.tombstones()::writesLives)) {
             forgetNs = nowNs + FORGET_NS;
-            catalog.forget(tombstones, isDefinedHere);
+            catalog.tombstones().forget(tombstones, isDefinedHere);
             confirmations.retain(catalog::knows);
         }
     }
@@ -143,7 +150,7 @@ public final class HostCatalog {
     }
 
     public void merge(Bundle bundle) {
-        Set<VmId> over = catalog.admit(bundle.rows(), true);
+        Set<VmId> over = catalog.tombstones().admit(bundle.rows(), true);
         bundle.vms().stream()
                 .filter(vm -> !over.contains(vm.entry().vm()))
                 .forEach(vm -> merge(vm.entry(), vm.definition()));
@@ -156,7 +163,7 @@ public final class HostCatalog {
     public List<VmId> fed(HostId peer, Catalog.Changes changes) {
         confirmations.note(peer, changes);
         noteRelease(peer, changes.sync());
-        Set<VmId> over = catalog.admit(changes, false);
+        Set<VmId> over = catalog.tombstones().admit(changes, false);
         // A restored host that had the stop of its own VM without its copy would publish its old definition as that.
         changes.vms().stream()
                 .filter(entry -> !over.contains(entry.vm()))
@@ -182,7 +189,7 @@ public final class HostCatalog {
             needTombstones.add(peer);
         } else {
             needTombstones.remove(peer);
-            catalog.noteWritesLives(peer);
+            catalog.tombstones().noteWritesLives(peer);
         }
     }
 
@@ -220,7 +227,7 @@ public final class HostCatalog {
     }
 
     /** Whether no host knows of a change from this one, which then has no backup to go back to. */
-    boolean isNewMember() {
+    public boolean isNewMember() {
         return catalog.isUnheardOf(self) && !fetchedFrom.isEmpty();
     }
 
@@ -247,7 +254,7 @@ public final class HostCatalog {
      *
      * @param isSeenNew this host has seen its owner define it
      */
-    Optional<HostId> missedFrom(VmId vm, boolean isSeenNew) {
+    public Optional<HostId> missedFrom(VmId vm, boolean isSeenNew) {
         return catalog.isBehind(vm)
                 .filter(host -> !(isSeenNew || hasHeardAll())
                         || catalog.latestChange(vm).isPresent()
@@ -255,7 +262,7 @@ public final class HostCatalog {
     }
 
     /** The catalog's version of the VM, if this host has published it. */
-    Optional<Machine> ownVersion(VmId vm) {
+    public Optional<Machine> ownVersion(VmId vm) {
         return catalog.isStopped(vm)
                 ? copies.usable(vm).map(StoredVm.Copy::machine)
                 : catalog.vm(vm)
@@ -264,7 +271,7 @@ public final class HostCatalog {
     }
 
     /** The digests of the versions that an edit on this host may continue, its own first. */
-    List<String> currentDigests(VmId vm) {
+    public List<String> currentDigests(VmId vm) {
         Stream<Machine> versions = catalog.isStopped(vm)
                 ? Stream.concat(copies.usable(vm).stream(), catalog.latestCopies(vm).stream())
                         .map(StoredVm.Copy::machine)
@@ -295,7 +302,7 @@ public final class HostCatalog {
         // The next beat replaces the one that has told this host of its loss.
         long lost = hasLostChanges() ? catalog.omitted(self) : 0;
         // No beat names a forgotten change, so a host that lacks one must take itself for behind.
-        long gone = Math.max(lost, catalog.forgotten(self));
+        long gone = Math.max(lost, catalog.tombstones().forgotten(self));
         long settled = Math.max(Math.max(confirmed, catalog.settled(self)), gone);
         if (isPublished()) {
             return new BeatMarks(List.of(), 0, settled);
@@ -307,20 +314,42 @@ public final class HostCatalog {
                 break;
             }
             open.add(change);
-            named += change.reruns() ? 0 : 1;
+            named += isUnnamed(change) ? 0 : 1;
         }
         return new BeatMarks(
                         open.stream()
-                                .filter(change -> !change.reruns())
+                                .filter(change -> !isUnnamed(change))
                                 .map(change -> new BeatMarks.Mark(change.vm(), change.run(), change.edit()))
                                 .toList(),
                         -open.stream()
-                                .filter(Change::reruns)
+                                .filter(this::isUnnamed)
                                 .mapToLong(Change::stamp)
                                 .max()
                                 .orElse(0),
                         settled)
                 .limitedTo(MARKS_MAX);
+    }
+
+    private boolean isUnnamed(Change change) {
+        return change.reruns() || plainStarts.contains(change);
+    }
+
+    /**
+     * Ends the copy from which this host has started the VM. A peer that misses only this may start the VM from that
+     * copy again.
+     *
+     * @param publication publishes the run
+     */
+    void startedFrom(VmId vm, StoredVm.Copy copy, Runnable publication) {
+        boolean isPlain = (catalog.isKnownToAll(vm) || catalog.latestChange(vm).isEmpty())
+                && catalog.hold(vm, copy).isEmpty()
+                && catalog.usableCopies(vm).equals(List.of(copy))
+                && !copy.profile().resumes();
+        copies.end(vm, copy, copies.displacedBy(vm, copy));
+        publication.run();
+        plainStarts.removeIf(old ->
+                old.stamp() <= confirmed() || !catalog.latestChanges(self).contains(old));
+        catalog.latestChange(vm).filter(any -> isPlain).ifPresent(plainStarts::add);
     }
 
     /** Whether the peer has said that it has the latest change of the VM. */
@@ -347,7 +376,7 @@ public final class HostCatalog {
     }
 
     /** Publishes the entry as a new run, which also supersedes the changes that this host knows it has missed. */
-    void publishRun(VmEntry entry, @Nullable Definition definition) {
+    public void publishRun(VmEntry entry, @Nullable Definition definition) {
         noteLife(entry, false);
         publish(entry.numbered(stamp(entry.vm()), 0), definition);
     }
@@ -356,7 +385,7 @@ public final class HostCatalog {
      * Publishes a VM that has migrated here. If recovery moved it and it is unchanged, it continues the run that its
      * source hands over. No change is announced then, so peers that miss the entry restart the VM from the source's.
      */
-    void publishArrival(Bundle.Vm known, VmEntry arrived, Definition definition) {
+    public void publishArrival(Bundle.Vm known, VmEntry arrived, Definition definition) {
         VmEntry before = known.entry();
         VmOrigin origin = catalog.origin(before);
         boolean isHandedOver = before.awaitsDestination()
@@ -391,13 +420,13 @@ public final class HostCatalog {
     }
 
     /** Publishes the entry within its run, so a host with an old catalog cannot undo a later run. */
-    void publishEdit(VmEntry entry, @Nullable Definition definition) {
+    public void publishEdit(VmEntry entry, @Nullable Definition definition) {
         keepLife(entry);
         publish(entry.numbered(entry.run(), stamp(entry.vm())), definition);
     }
 
     /** Notes that recovery moves this run to the destination, or keeps it there after all. */
-    void noteMove(VmEntry entry, HostId destination, boolean hostShutsDown) {
+    public void noteMove(VmEntry entry, HostId destination, boolean hostShutsDown) {
         // A host on which the VM has crashed may kill it again, so only an operator sends it back.
         VmOrigin.Cause unplanned =
                 entry.state() == VmEntry.State.CRASHED ? VmOrigin.Cause.DECLINED : VmOrigin.Cause.FAILURE;
@@ -408,7 +437,7 @@ public final class HostCatalog {
     }
 
     /** A VM that somebody else has brought here returns nowhere, even if it is later moved back. */
-    void noteArrival(VmEntry entry) {
+    public void noteArrival(VmEntry entry) {
         VmOrigin origin = catalog.origin(entry);
         if (!origin.explains(entry.at())) {
             merge(Bundle.of(origin.ended()));
@@ -416,7 +445,7 @@ public final class HostCatalog {
     }
 
     /** Notes an end or the result of a try, without a new stamp, unless another run has begun since the given one. */
-    void count(VmEntry of, UnaryOperator<VmEntry> change) {
+    public void count(VmEntry of, UnaryOperator<VmEntry> change) {
         find(of.vm())
                 .filter(vm -> vm.entry().run() == of.run() && vm.entry().at().equals(of.at()))
                 .ifPresent(vm -> merge(change.apply(vm.entry()), vm.definition()));
@@ -452,12 +481,12 @@ public final class HostCatalog {
     }
 
     /** No host has had this life yet, so none takes the VM for one that it has forgotten. */
-    void beginLife(VmId vm) {
+    public void beginLife(VmId vm) {
         boolean isKnown = catalog.knows(vm);
         boolean replaces =
                 !isKnown || (catalog.isDeleted(vm) && catalog.isBehind(vm).isEmpty());
         long stamp = isKnown || recordVersion > 0 ? Math.max(stamp(vm), copies.stamp(vm)) : 0;
-        catalog.merge(new Life(vm, self, stamp, replaces ? catalog.forgottenUpTo() : 0));
+        catalog.merge(new Life(vm, self, stamp, replaces ? catalog.tombstones().forgottenUpTo() : 0));
         ownStamp = Math.max(ownStamp, stamp);
         advance();
     }

@@ -1,5 +1,10 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.definition.OwnerActs;
+import io.quorumfence.agent.recovery.core.definition.StoredDefinitions;
+import io.quorumfence.agent.recovery.core.run.Descriptions;
+import io.quorumfence.agent.recovery.core.run.Jobs;
+import io.quorumfence.agent.recovery.core.run.VmTracker;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.FenceToken;
@@ -264,12 +269,8 @@ public final class VmStarter {
         if (copy == null) {
             tracker.started(job.entry, job.definition, id, nowNs);
         } else {
-            catalog.copies().end(order.vm(), copy, catalog.copies().displacedBy(order.vm(), copy));
-            tracker.started(
-                    job.entry.redefined(Descriptions.profile(copy.profile(), copy.machine())),
-                    job.definition,
-                    id,
-                    nowNs);
+            VmEntry entry = job.entry.redefined(Descriptions.profile(copy.profile(), copy.machine()));
+            catalog.startedFrom(order.vm(), copy, () -> tracker.started(entry, job.definition, id, nowNs));
             // The VM returns to no earlier host.
             catalog.merge(Bundle.of(catalog.entries().origin(job.entry).ended()));
         }

@@ -61,11 +61,7 @@ public final class HostRecovery {
      * @param cellOrder what the proof of this host's shutdown shall name
      */
     public record Published(
-            BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB, Optional<Long> cellOrder) {
-        public Published(BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB) {
-            this(marks, alerts, commitLimitMiB, Optional.empty());
-        }
-    }
+            BeatMarks marks, List<StatusMessage.Alert> alerts, long commitLimitMiB, Optional<Long> cellOrder) {}
 
     private final HostId self;
     private final UUID bootId;
@@ -85,6 +81,7 @@ public final class HostRecovery {
     private final RecentAlerts ownAlerts = new RecentAlerts();
 
     private BeatMarks marks = BeatMarks.NONE;
+    private List<StatusMessage.Alert> alerts = List.of();
     private long commitLimitMiB = Long.MAX_VALUE;
     private boolean isEnabled;
     private boolean hasHeardMarks;
@@ -124,13 +121,12 @@ public final class HostRecovery {
     }
 
     public Published published() {
-        long nowNs = agenda.nowNs;
-        return new Published(
-                marks,
-                Stream.concat(polledAlerts.standing(nowNs), ownAlerts.standing(nowNs))
-                        .toList(),
-                commitLimitMiB,
-                core.shutdown().cellOrder());
+
+        if (polledAlerts.hasChanged(agenda.nowNs) || ownAlerts.hasChanged(agenda.nowNs)) {
+            alerts = Stream.concat(polledAlerts.standing(agenda.nowNs), ownAlerts.standing(agenda.nowNs))
+                    .toList();
+        }
+        return new Published(marks, alerts, commitLimitMiB, core.shutdown().cellOrder());
     }
 
     public List<Route> routes() {
@@ -256,11 +252,8 @@ public final class HostRecovery {
 
     private void learnNames() {
         agenda.await(() -> catalog.sequence() != namedUpTo, Agenda.YEARS, () -> {
-            Catalog.Page page = catalog.page(namedUpTo);
-            namedUpTo = page.next();
-            List<VmEntry> living = page.changes().vms().stream()
-                    .filter(entry -> !catalog.isDeleted(entry.vm()))
-                    .toList();
+            List<VmEntry> living = catalog.livingSince(namedUpTo);
+            namedUpTo = catalog.sequence();
             agenda.attempt(new HostCommand.LearnNames(living), any -> learnNames());
         });
     }
