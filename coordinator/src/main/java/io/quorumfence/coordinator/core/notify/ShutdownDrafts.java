@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.view.Notice.Phase;
 import io.quorumfence.coordinator.view.Notice.Topic;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.Severity;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.Optional;
 
 /** Drafts the two messages about a shutdown of the cell, and says which others they replace. */
 final class ShutdownDrafts {
-    static final Topic SHUTDOWN = new Topic("cell-shutdown", "", Severity.WARNING.word());
+    static final Topic SHUTDOWN = new Topic(RecoveryRefusal.CELL_SHUTDOWN.code(), "", Severity.WARNING.word());
 
     /** Longer than a coordinator waits for the agents' catalogs, without which it knows of no VM that is down. */
     private static final Duration BACK = Duration.ofSeconds(15);
