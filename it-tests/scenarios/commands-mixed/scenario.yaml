@@ -24,7 +24,7 @@ steps:
   - await-recovery: {vm: web, is: running}
   - stop-coordinator: 1
   - start-coordinator: 1
-  - qf: {say: plan h1, mentions: [web], within: 60s}
+  - qf: {say: plan --drain h1, mentions: [web], within: 60s}
   - qf: {say: vm stop web --by alice}
   - qf: {say: vm start web h2, mentions: [runs on h2]}
   - qf: {say: vm migrate web h3, within: 30s}

@@ -69,8 +69,8 @@ final class IntentMutants {
                         "stop-follows-owners-start",
                         INTENT,
                         "RequestedStop",
-                        "!request.intent().target().wasRunning() && hasPermitOfRecovery(pass)",
-                        "true",
+                        "if (mayBeRecoverys)",
+                        "if (true)",
                         "old-shutdown-later-virsh"),
                 of(
                         "start-follows-owners-stop",
@@ -82,8 +82,8 @@ final class IntentMutants {
                 of(
                         "migration-follows-owners-start",
                         INTENT,
-                        "RequestedMigration",
-                        "!pass.catalog.origin(entry).from().equals(entry.at())",
+                        "Intents",
+                        "!origin.from().equals(entry.at())",
                         "false",
                         "old-migration-later-virsh"));
     }

@@ -246,9 +246,10 @@ public final class IntentWatch {
     void migrates(SimHost from, VmId vm, HostId to) {
         Catalog catalog = recovery.catalog(from);
         VmOrigin.Home assigned = new VmOrigin.Home(to, VmOrigin.Cause.REQUESTED);
-        if (catalog.vm(vm)
-                .filter(entry -> catalog.origin(entry).homes().contains(assigned))
-                .isPresent()) {
+        if (recovery.domains(from).isSettled(vm)
+                && catalog.vm(vm)
+                        .filter(entry -> catalog.origin(entry).homes().contains(assigned))
+                        .isPresent()) {
             requireLater(of(vm, Goal::migrates), placedNs.getOrDefault(vm, 0L), "migrated to " + to);
         }
     }

@@ -229,6 +229,7 @@ final class SimHypervisor {
             return;
         }
         domains.stored.put(launch.vm(), recovery.images.read(launch.definition().persistent()));
+        recovery.owners.movedTo(host, launch.vm());
         if (launch.definition().extrasOrNone().autostart()) {
             domains.autostart.add(launch.vm());
         }

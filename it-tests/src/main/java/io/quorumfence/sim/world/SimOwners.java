@@ -30,6 +30,9 @@ public final class SimOwners {
     /** VMs with an edit on another host that may or may not be the one to start next. */
     private final Set<VmId> editedInAdvance = new HashSet<>();
 
+    /** The changes after which an operator has moved the definition. What their host still has is a leftover. */
+    private final Set<VmChange> movedOn = new HashSet<>();
+
     SimOwners(SimCell cell, SimRecovery recovery) {
         this.cell = cell;
         this.recovery = recovery;
@@ -148,6 +151,7 @@ public final class SimOwners {
     public boolean undefine(VmId vm) {
         VmChange last = latest(vm).orElse(null);
         if (last == null
+                || movedOn.contains(last)
                 || !isDown(vm)
                 || !isUsable(last.host)
                 || recovery.domains(last.host).stored(vm).isEmpty()) {
@@ -190,6 +194,10 @@ public final class SimOwners {
 
     public Optional<SimHost> lastHost(VmId vm) {
         return latest(vm).map(change -> change.host);
+    }
+
+    void movedTo(SimHost host, VmId vm) {
+        latest(vm).filter(last -> last.host != host).ifPresent(movedOn::add);
     }
 
     BooleanSupplier whileItRuns(SimHost host, VmId vm) {

@@ -18,6 +18,7 @@ import io.quorumfence.model.recovery.VmIntent.Result;
 import io.quorumfence.model.recovery.VmIntent.Stage;
 import io.quorumfence.model.recovery.VmIntent.Target;
 import io.quorumfence.model.recovery.VmIntent.Wish;
+import io.quorumfence.model.recovery.VmOrigin;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -164,6 +165,13 @@ public final class Intents {
     /** Pursues the accepted intents. Call it before the decisions, which rest on what it puts into the pass. */
     public void pursue(Pass pass, boolean isCellStopping) {
         pursuedNs = pass.nowNs;
+        // An assignment is for one run. It stays in the catalog when a blackout takes its intent.
+        for (VmOrigin origin : pass.catalog.origins()) {
+            pass.catalog
+                    .vm(origin.vm())
+                    .filter(entry -> origin.hasAssignedHome() && !origin.from().equals(entry.at()))
+                    .ifPresent(entry -> pass.unassigned.add(entry.vm()));
+        }
         for (Followed one : followed.values()) {
             Request request = one.request;
             request.refresh(pass.nowNs);

@@ -207,6 +207,10 @@ public final class Request {
                 .findFirst();
     }
 
+    boolean isConfirmedBy(HostId host) {
+        return replicas.hasConfirmed(host, intent);
+    }
+
     String failureCode() {
         return switch (intent.goal()) {
             case START -> RecoveryRefusal.NOT_STARTED.code();

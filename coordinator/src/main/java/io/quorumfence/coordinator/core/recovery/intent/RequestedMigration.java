@@ -125,7 +125,6 @@ final class RequestedMigration implements Pursuit {
                         .anyMatch(entry -> pass.catalog.isStopped(entry.vm())
                                 || !pass.catalog.origin(entry).from().equals(entry.at()))) {
             // An older source reports the end of a migration before the destination reports the VM.
-            due.forEach(entry -> pass.unassigned.add(entry.vm()));
             request.block("it was stopped or moved elsewhere meanwhile", pass.nowNs);
             return;
         }

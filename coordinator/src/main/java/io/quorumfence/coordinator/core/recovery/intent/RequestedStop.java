@@ -14,14 +14,19 @@ import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmIntent.Goal;
 import io.quorumfence.model.recovery.VmIntent.Stage;
 import io.quorumfence.model.recovery.VmIntent.Target;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Ends the run of a VM that an operator wants off, and reports success only when no host can still start it. */
 final class RequestedStop implements Pursuit {
     private final Request request;
     private final IntentBook book;
     private final VmId vm;
+
+    /** The hosts that have had this intent while they started nothing. A later run there is an owner's. */
+    private final Set<HostId> bound = new HashSet<>();
 
     RequestedStop(Request request, IntentBook book) {
         this.request = request;
@@ -93,13 +98,20 @@ final class RequestedStop implements Pursuit {
     /** {@link Intents} has a run forgotten that is down. */
     @Override
     public void pursue(Pass pass) {
+        if (!request.isOvertaken(pass)) {
+            pass.reports.keySet().stream().filter(request::isConfirmedBy).forEach(bound::add);
+        }
         VmEntry entry =
                 pass.catalog.vm(vm).filter(any -> !pass.catalog.isStopped(vm)).orElse(null);
         if (entry == null) {
             return;
         }
         if (request.isOvertaken(pass)) {
-            if (!request.intent().target().wasRunning() && hasPermitOfRecovery(pass)) {
+            // An owner's start can use a permit that recovery has left open.
+            boolean mayBeRecoverys = !request.intent().target().wasRunning()
+                    && hasPermitOfRecovery(pass)
+                    && !bound.contains(entry.at().host());
+            if (mayBeRecoverys) {
                 // The start that this intent replaces was too far on.
                 request.change(request.intent().with(new Target(entry.run(), true, List.of())), pass.nowNs);
             } else {
