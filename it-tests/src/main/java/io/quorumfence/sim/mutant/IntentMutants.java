@@ -85,7 +85,7 @@ final class IntentMutants {
                         "Intents",
                         "!origin.from().equals(entry.at())",
                         "false",
-                        "old-migration-later-virsh"));
+                        "lost-migration-later-virsh"));
     }
 
     private static Mutant of(String name, String directory, String type, String find, String replace, String script) {

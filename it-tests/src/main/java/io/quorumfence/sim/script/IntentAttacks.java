@@ -63,7 +63,8 @@ final class IntentAttacks {
                 attack(
                         "old-migration-later-virsh",
                         "an owner restarts a VM whose migration is open",
-                        IntentAttacks::oldMigration));
+                        play -> play.mustLeaveAlone(play.oldMigration(), true)),
+                attack("lost-migration-later-virsh", "the same, and all agents restart", IntentAttacks::lostMigration));
     }
 
     private static Attack attack(String name, String what, Consumer<IntentAttacks> script) {
@@ -153,13 +154,22 @@ final class IntentAttacks {
         mustLeaveAlone(start, false);
     }
 
-    private void oldMigration() {
+    private Command oldMigration() {
         recovery.links.setupNs = 2_000 * SimCell.MILLI;
         Command migration = orphaned(Goal.MIGRATE, cell.h(2).id);
         destroy();
         cell.run(10_000);
         start();
-        mustLeaveAlone(migration, true);
+        return migration;
+    }
+
+    private void lostMigration() {
+        oldMigration();
+        List.of(1, 2, 3).forEach(host -> cell.stage.restartAgent(host, 1_000));
+        cell.run(5_000);
+        intents.add(recovery.startCoordinator());
+        cell.run(300_000);
+        must(cell.h(1).vms.isRunning(VM), "the VM has left its owner's host");
     }
 
     private void mustLeaveAlone(Command old, boolean runs) {
