@@ -532,9 +532,6 @@ paths:
         "200":
           description: The intent is accepted, or the VM is stopped
           content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
-        "202":
-          description: The VM does not run, and after 20 s a host may still start it; /v1/intents/{id} shows the outcome
-          content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
@@ -554,9 +551,6 @@ paths:
       responses:
         "200":
           description: The intent is accepted, or the VM is stopped
-          content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
-        "202":
-          description: The VM does not run, and after 20 s a host may still start it; /v1/intents/{id} shows the outcome
           content: {application/json: {schema: {$ref: "#/components/schemas/VmStop"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}

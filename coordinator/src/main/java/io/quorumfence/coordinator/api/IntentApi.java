@@ -38,6 +38,8 @@ final class IntentApi {
     private static final long LOOK_MS = 50;
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final Duration WAIT_MAX = Duration.ofMinutes(5);
+    /** For the stop of a VM that does not run, where an older {@code qf} takes any 200 as final. */
+    private static final Duration WAIT_UNTIL_OFF = Duration.ofSeconds(70);
     /** Longer than a draft lasts. */
     private static final long ACCEPT_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -63,10 +65,12 @@ final class IntentApi {
         Planner planner = loop.planner();
         planner.intents()
                 .find(call.pathParam("id"), view.nowNs())
+                // The caller had better ask a coordinator that hears from the agents.
+                .filter(request -> planner.isCurrent() || request.intent().hasEnded())
                 .map(request -> Reply.json(200, state(request, planner.catalog(), view.nowNs())))
                 .orElseGet(() -> planner.isCurrent()
                         ? Reply.notFound("no agent has this intent; they keep each for a day, and only in memory")
-                        : RecoveryApi.unavailable("the agents have not sent their intents yet"))
+                        : RecoveryApi.unavailable("no agent shows this coordinator what has become of the command"))
                 .send(call);
     }
 
@@ -114,12 +118,12 @@ final class IntentApi {
                 new Wish(Goal.SHUT_DOWN, null, null, false, deadlineMs(body)),
                 author(body.by(), body.why()),
                 List.of(),
-                WAIT);
+                WAIT_UNTIL_OFF);
     }
 
     void stop() throws BadBody {
         Stopping.PlainRequest body = Bodies.read(call, Stopping.PlainRequest.class);
-        ask(new Wish(Goal.STOP, null, null, false), author(body.by(), body.why()), List.of(), WAIT);
+        ask(new Wish(Goal.STOP, null, null, false), author(body.by(), body.why()), List.of(), WAIT_UNTIL_OFF);
     }
 
     void migrate() throws BadBody {
@@ -201,13 +205,15 @@ final class IntentApi {
             case START -> placed(request, entry, "running", "starting");
             case MOVE -> placed(request, entry, "stopped", "migrating");
             case SHUT_DOWN, STOP ->
-                Reply.json(
-                        end != null || intent.target().wasRunning() ? 200 : 202,
-                        new Stopping.VmStop(
-                                vm.toString(),
-                                entry.profile().name(),
-                                entry.at().host().value(),
-                                end == null ? "stopping" : "stopped"));
+                end == null && !intent.target().wasRunning()
+                        ? RecoveryApi.unavailable("the stop stays in force, but " + request.progress())
+                        : Reply.json(
+                                200,
+                                new Stopping.VmStop(
+                                        vm.toString(),
+                                        entry.profile().name(),
+                                        entry.at().host().value(),
+                                        end == null ? "stopping" : "stopped"));
             case MIGRATE -> Reply.json(200, migrating(intent).get(0));
             case BALANCE -> Reply.json(200, new Balance.Move(migrating(intent)));
         };

@@ -7,6 +7,8 @@ import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.recovery.VmIntent.Goal;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Infers the outcome of one command from the state of recovery, because a coordinator of 0.5 has no intents. */
@@ -15,7 +17,7 @@ final class OlderCoordinator {
     private final String vm;
     private final String host;
     private final long patienceNs;
-    private long movedNs = System.nanoTime();
+    private long movedNs = Long.MAX_VALUE;
 
     /**
      * @param host the destination of a migration, or else the VM's host
@@ -37,36 +39,56 @@ final class OlderCoordinator {
         Recovery.CellRecovery cell = MoveWait.look(qf, cellId);
         Optional<PlannedVm> now =
                 cell.vms().stream().filter(one -> one.vm().equals(vm)).findFirst();
-        Optional<Recovery.AwayVm> away = Text.orNone(cell.away()).stream()
-                .filter(one ->
-                        goal.migrates() && one.vm().equals(vm) && one.home().equals(host))
-                .findFirst();
+        Set<String> group = cell.vms().stream()
+                .filter(one -> one.vm().equals(vm)
+                        || (hasGroup(one)
+                                && now.filter(OlderCoordinator::hasGroup).isPresent()))
+                .map(PlannedVm::vm)
+                .collect(Collectors.toSet());
+        List<Recovery.AwayVm> due = Text.orNone(cell.away()).stream()
+                .filter(one -> goal.migrates()
+                        && group.contains(one.vm())
+                        && one.home().equals(host)
+                        && !one.state().equals("stays"))
+                .toList();
+        boolean isElsewhere = goal != Goal.START
+                && now.filter(one -> !one.host().equals(host)).isPresent();
         boolean isDone = goal.stops()
                 ? now.isEmpty()
-                : now.filter(one -> one.state().equals("running")
-                                && (goal == Goal.START || one.host().equals(host)))
-                        .isPresent();
+                : now.filter(one -> one.state().equals("running")).isPresent() && !isElsewhere && due.isEmpty();
         if (isDone && cell.current()) {
             return state("done", now.map(PlannedVm::host).orElse(host), "");
         }
-        if (away.filter(one -> one.state().equals("returning")).isPresent()) {
-            movedNs = System.nanoTime();
+        if (isElsewhere && goal.stops()) {
+            return state("failed", host, "it has moved meanwhile; repeat the command");
         }
+        boolean mayAdvance =
+                !cell.current() || due.stream().anyMatch(one -> one.state().equals("returning"));
+        movedNs = mayAdvance ? System.nanoTime() : Math.min(movedNs, System.nanoTime());
         if (System.nanoTime() - movedNs < patienceNs) {
-            return state("open", host, "");
+            return open("");
         }
+        Optional<Recovery.AwayVm> away = due.stream().findFirst();
         // A request that stood on would move the VM when nobody expects it.
         away.ifPresent(stuck -> Received.change(
                 qf,
-                "/v1/vms/" + vm + "/migrate" + Text.inCell(cellId),
+                "/v1/vms/" + stuck.vm() + "/migrate" + Text.inCell(cellId),
                 new Requests.Migration(stuck.host()),
                 PlannedVm.class,
                 "its migration is not withdrawn: "));
         return state(
                 "failed",
                 host,
-                away.map(stuck -> "it stays on " + stuck.host() + ": " + stuck.detail())
-                        .orElse("that has not happened in time; see qf explain vm"));
+                away.map(stuck -> stuck.name() + " stays on " + stuck.host() + ": " + stuck.detail())
+                        .orElse("this coordinator does not show that it has happened; see qf explain vm"));
+    }
+
+    private static boolean hasGroup(PlannedVm one) {
+        return one.policy() != null && !Text.orNone(one.policy().together()).isEmpty();
+    }
+
+    IntentState open(String detail) {
+        return state("open", host, detail);
     }
 
     private IntentState state(String state, String at, String detail) {

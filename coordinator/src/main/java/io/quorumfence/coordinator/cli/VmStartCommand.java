@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,11 +52,12 @@ final class VmStartCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Qf qf = RecoveryScreens.root(spec);
-        Wait waiting = new Wait(qf, StopOptions.nanos("--wait", wait));
+        long waitNs = StopOptions.nanos("--wait", wait);
+        Wait waiting = new Wait(qf, waitNs);
         CoordinatorClient.Answer answer = ask(qf, "0s");
         if (answer.status() == 202 && answer.intent() == null) {
             // A coordinator of 0.5 tells the outcome only to a call that waits.
-            answer = ask(qf, wait);
+            answer = ask(qf, waitNs > TimeUnit.MINUTES.toNanos(5) ? "5m" : wait);
         }
         if (ApiRefusal.NOT_FOUND.is(answer.text("code"))) {
             throw new CliFault(
@@ -82,12 +84,14 @@ final class VmStartCommand implements Callable<Integer> {
         int exit = answer.status() == 200 ? Exit.OK : Exit.PENDING;
         if (exit == Exit.PENDING && answer.intent() != null) {
             Wait.Look<IntentState> end = wait.forIntent(
-                    answer, vm.cell(), new OlderCoordinator(goal, asked.value().vm(), "", Long.MAX_VALUE));
+                    answer, vm.cell(), new OlderCoordinator(goal, asked.value().vm(), "", TimeUnit.MINUTES.toNanos(3)));
             IntentState intent = end.value();
             exit = end.exit();
             if (exit == Exit.REFUSED) {
                 throw new CliFault(
-                        exit, Text.printable("VM " + vm.name() + ": " + intent.code() + ": " + intent.detail()));
+                        exit,
+                        Text.printable("VM " + vm.name() + ": " + (intent.code().isEmpty() ? "" : intent.code() + ": ")
+                                + intent.detail()));
             }
             shown.put("detail", intent.detail());
             if (exit == Exit.OK) {

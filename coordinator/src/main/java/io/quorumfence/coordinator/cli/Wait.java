@@ -3,8 +3,8 @@ package io.quorumfence.coordinator.cli;
 import io.quorumfence.coordinator.view.IntentState;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +14,8 @@ final class Wait {
     static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private static final long LOOK_MS = 500;
+    /** Longer than a coordinator needs to hear from the agents after a restart. */
+    private static final long BLIND_NS = TimeUnit.MINUTES.toNanos(1);
 
     /**
      * What one look has found.
@@ -29,6 +31,7 @@ final class Wait {
     private final Qf qf;
     private final long begunNs = System.nanoTime();
     private final long limitNs;
+    private long informedNs = System.nanoTime();
 
     /** The limit counts from now, for all waits together. */
     Wait(Qf qf, long limitNs) {
@@ -62,11 +65,7 @@ final class Wait {
     Look<IntentState> forIntent(CoordinatorClient.Answer accepted, @Nullable String cell, OlderCoordinator older)
             throws InterruptedException {
         return until(Duration.ZERO, () -> {
-            IntentState now = Optional.ofNullable(accepted.intent())
-                    .map(id -> qf.client().look("/v1/intents/" + Text.encoded(id) + Text.inCell(cell)))
-                    .filter(answer -> answer.status() == 200)
-                    .map(answer -> Received.of(answer.body(), IntentState.class).value())
-                    .orElseGet(() -> older.infer(qf, cell));
+            IntentState now = accepted.intent() == null ? older.infer(qf, cell) : read(accepted.intent(), cell, older);
             List<String> progress = now.state().equals("open")
                             && Set.of("migrate", "balance").contains(now.goal())
                     ? MigrationLines.among(
@@ -80,5 +79,19 @@ final class Wait {
                     now.state().equals("failed"),
                     isTold ? progress : List.of(now.detail()));
         });
+    }
+
+    private IntentState read(String id, @Nullable String cell, OlderCoordinator older) {
+        CoordinatorClient.Answer answer = qf.client().look("/v1/intents/" + Text.encoded(id) + Text.inCell(cell));
+        if (answer.status() == 200 || answer.status() == 404) {
+            informedNs = System.nanoTime();
+            return answer.status() == 200
+                    ? Received.of(answer.body(), IntentState.class).value()
+                    : older.infer(qf, cell);
+        }
+        if ((answer.status() != 503 && answer.status() != 429) || System.nanoTime() - informedNs > BLIND_NS) {
+            throw CoordinatorClient.fault(answer);
+        }
+        return older.open(answer.text("detail"));
     }
 }

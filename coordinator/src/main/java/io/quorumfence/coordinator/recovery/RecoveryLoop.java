@@ -140,7 +140,11 @@ public final class RecoveryLoop implements GateListener {
 
     /** Ends the wish to restart a VM that is down. */
     public Future<?> forget(VmId vm) {
-        return replace(latestRun(vm), run -> new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, run));
+        return forget(latestRun(vm));
+    }
+
+    private Future<?> forget(RecoveryCalls.Run down) {
+        return replace(down, run -> new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, run));
     }
 
     /** Sends the order to the host that runs the VM. */
@@ -406,7 +410,7 @@ public final class RecoveryLoop implements GateListener {
             return edit(change.edit());
         }
         if (command instanceof RecoveryCommand.ForgetRun down) {
-            return forget(down.run().vm());
+            return forget(down.run());
         }
         if (command instanceof RecoveryCommand.ResetGuest reset) {
             return call(reset.agent(), RecoveryCalls.RESET, reset.run(), Receipt.class);

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.store;
 
 import io.quorumfence.coordinator.core.Evidence;
+import io.quorumfence.coordinator.core.condition.IncidentChange;
 import io.quorumfence.coordinator.view.Peer.Report;
 import io.quorumfence.coordinator.view.RebootState;
 import java.util.ArrayList;
@@ -126,6 +127,6 @@ final class Repeats {
 
     /** Earlier releases report a planned stop as vm-ended. */
     private static String kind(Report report) {
-        return report.kind().equals("vm-stopped") ? "vm-ended" : report.kind();
+        return report.kind().equals(IncidentChange.Kind.VM_STOPPED.word()) ? "vm-ended" : report.kind();
     }
 }

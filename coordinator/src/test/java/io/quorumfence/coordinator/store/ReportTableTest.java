@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A report is written as its second, its coordinator, its kind, and then its VM or who fenced the host. A fact may follow the VM. */
+/**
+ * A report is written as its second, its coordinator, its kind, and then its VM or who fenced the host. A fact may
+ * follow the VM.
+ */
 class ReportTableTest {
     private static Connection holding(List<Report> reports) throws SQLException {
         Connection db = DriverManager.getConnection("jdbc:sqlite::memory:");

@@ -79,11 +79,15 @@ final class DefinitionMutants {
                         .shownBy("deleted-restored-files-stay"),
                 agent("second-definition-unnoticed", "StoredDefinitions", "catalog.beginLife(vm);", "")
                         .shownBy("deleted-restored-files-stay"),
-                model("forgotten-rows-are-taken", "Catalog", "hasHadIt && !theirs.isTombstone()", "false")
+                model("forgotten-rows-are-taken", "Tombstones", "hasHadIt && !theirs.isTombstone()", "false")
                         .shownBy("forgotten-entry-relayed"),
-                model("unlisted-vm-stays", "Catalog", "endUnlisted(kept, theirs.forgotten())", "{}")
+                model("unlisted-vm-stays", "Tombstones", "endUnlisted(kept, theirs.forgotten())", "{}")
                         .shownBy("forgotten-entry-kept"),
-                agent("beats-omit-forgotten-changes", "HostCatalog", "Math.max(lost, catalog.forgotten(self))", "lost")
+                agent(
+                                "beats-omit-forgotten-changes",
+                                "HostCatalog",
+                                "Math.max(lost, catalog.tombstones().forgotten(self))",
+                                "lost")
                         .shownBy("forgotten-boots-first"),
                 agent("defined-vm-is-forgotten", "StoredDefinitions", "scan.stored()::containsKey, ", "vm -> false, ")
                         .shownBy("forgotten-restored"),
@@ -91,7 +95,7 @@ final class DefinitionMutants {
                         .shownBy("forgotten-defined-again"),
                 agent("revived-vm-keeps-its-life", "HostCatalog", "isKnown || recordVersion > 0 ?", "!isKnown ?")
                         .shownBy("tombstone-defined-again"),
-                model("forgets-beyond-its-reach", "Catalog", "Math.min(row.stamp(), upTo)", "upTo")
+                model("forgets-beyond-its-reach", "Tombstones", "Math.min(row.stamp(), upTo)", "upTo")
                         .shownBy("defined-while-cut-off"));
     }
 

@@ -154,7 +154,7 @@ final class FullCell {
     boolean balance(BalancePlan plan) {
         for (BalancePlan.Move move : plan.moves()) {
             SimHost to = cell.stage.cell.host(move.to());
-            if (!retry(() -> cell.coordinator.balance(plan, move.vms().get(0).vm(), move.to()))
+            if (!retry(() -> beginsMove(plan, move.vms().get(0).vm(), move.to()))
                     || !retry(() -> move.vms().stream()
                             .allMatch(vm -> to.vms.isRunning(vm.vm())
                                     && cell.recovery.outlook(vm.vm()).startsWith("running")))) {
@@ -162,6 +162,12 @@ final class FullCell {
             }
         }
         return true;
+    }
+
+    boolean beginsMove(BalancePlan plan, VmId vm, HostId to) {
+        var request = cell.coordinator.balance(plan, vm, to);
+        cell.stage.await(30_000, request::isAccepted);
+        return !request.isDraft();
     }
 
     private boolean retry(BooleanSupplier attempt) {

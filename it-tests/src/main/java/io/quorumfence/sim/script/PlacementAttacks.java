@@ -114,7 +114,7 @@ final class PlacementAttacks {
         full.begin();
         BalancePlan plan = full.cell.coordinator.planBalance().orElseThrow();
         full.lose(full.cell.h(3));
-        full.must(!full.cell.coordinator.balance(plan, vm, preferred), "the plan goes on without h3");
+        full.must(!full.beginsMove(plan, vm, preferred), "the plan goes on without h3");
         full.must(
                 full.balance(full.cell.coordinator.planBalance().orElseThrow())
                         && full.cell.h(2).vms.isRunning(vm),

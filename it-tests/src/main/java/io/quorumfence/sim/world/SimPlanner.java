@@ -8,7 +8,6 @@ import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.coordinator.core.shutdown.CellShutdownCalls;
@@ -127,19 +126,15 @@ public final class SimPlanner {
                 .map(facts -> planner.planBalance(facts, gate.nowNs()).get());
     }
 
-    /** Begins one move of the plan, or withdraws it with the VM's own host. Returns false if the planner refuses. */
-    public boolean balance(BalancePlan plan, VmId vm, HostId to) {
-        List<VmOutlook> group = planner.planBalanceMove(
-                planner.catalog().vm(vm).orElseThrow(),
-                to,
-                plan.hosts().stream().map(BalancePlan.Load::host).toList(),
-                gate.facts().orElseThrow(),
-                gate.nowNs());
-        boolean isAccepted = group.get(0).destination() != null;
-        if (isAccepted) {
-            edit(MoveEdits.balance(planner.catalog(), group));
-        }
-        return isAccepted;
+    /** Asks for one move of the plan. */
+    public Request balance(BalancePlan plan, VmId vm, HostId to) {
+        return watch(planner.intents()
+                .ask(
+                        vm,
+                        new VmIntent.Wish(VmIntent.Goal.BALANCE, to, null, false),
+                        new VmIntent.Author("operator", "", cell.time.nowNs() / SimCell.MILLI),
+                        plan.hosts().stream().map(BalancePlan.Load::host).toList(),
+                        gate.nowNs()));
     }
 
     /** As {@code qf vm migrate}. */

@@ -36,7 +36,8 @@ final class Inquiry {
 
     void send(Pass pass) {
         if (pass.nowNs >= repeatNs) {
-            repeatNs = pass.nowNs + REPEAT_NS;
+            repeatNs = pass.nowNs
+                    + (asked(pass).allMatch(answers::containsKey) ? InventoryCalls.INQUIRY_NS / 3 : REPEAT_NS);
             VmIntent intent = request.intent();
             asked(pass)
                     .forEach(host -> pass.commands.add(new RecoveryCommand.Inquire(

@@ -174,7 +174,7 @@ public final class Intents {
         }
         for (Followed one : followed.values()) {
             Request request = one.request;
-            request.refresh(pass.nowNs);
+            request.observe(pass);
             if (isCellStopping && request.asked.goal() == Goal.START) {
                 request.withdraw("the cell is being shut down", pass.nowNs);
             }

@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 /** This coordinator's copy of the intents, and which agent still lacks which. Agents do not pass intents on. */
 final class Replicas {
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(5);
     /** An agent takes a body of 64 KiB. */
     private static final int SHARED_AT_ONCE = 12;
 
@@ -75,11 +77,12 @@ final class Replicas {
         List<RecoveryCommand> commands = new ArrayList<>();
         agents.forEach((host, agent) -> {
             agent.lacked.keySet().removeIf(id -> book.find(id, nowNs).isEmpty());
-            // A restarted agent lacks those of a whole day, and the newest matter.
+            // A restarted agent lacks those of a whole day, which must not delay the present ones.
             List<IntentBook.Aged> due = agent.lacked.entrySet().stream()
                     .filter(id -> reporting.contains(host) && id.getValue() <= nowNs)
+                    .sorted(Map.Entry.comparingByValue())
                     .flatMap(id -> book.find(id.getKey(), nowNs).stream())
-                    .sorted(Comparator.comparingLong(IntentBook.Aged::ageMs))
+                    .sorted(Comparator.comparing(row -> row.intent().hasEnded() && row.ageMs() > RECENT_MS))
                     .limit(SHARED_AT_ONCE)
                     .toList();
             due.forEach(row -> agent.lacked.put(row.intent().id(), nowNs + REPEAT_NS));

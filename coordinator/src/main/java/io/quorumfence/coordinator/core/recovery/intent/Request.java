@@ -17,6 +17,7 @@ import io.quorumfence.model.recovery.VmIntent.Wish;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * One intent as this coordinator follows it. It begins as a draft, which only this coordinator knows, until the hosts
@@ -28,6 +29,9 @@ public final class Request {
     /** By then the record shows the permit of an order, and a report shows its effect. */
     static final long EFFECT_NS = TimeUnit.SECONDS.toNanos(3);
 
+    /** For so much longer a coordinator that lacks a host's report leaves the verdict to the others. */
+    private static final long DEFER_NS = TimeUnit.MINUTES.toNanos(2);
+
     final VmId vm;
     public final Wish asked;
     final Inquiry inquiry = new Inquiry(this);
@@ -37,7 +41,9 @@ public final class Request {
     private final Replicas replicas;
     private VmIntent intent;
     private Optional<VmIntent> confirmed = Optional.empty();
+    private final boolean isOwn;
     private boolean isDraft;
+    private boolean defers;
     private String progress = "the hosts are checking it";
     private long changedNs;
     private long blockedSinceNs = Long.MAX_VALUE;
@@ -46,6 +52,7 @@ public final class Request {
     Request(VmIntent intent, boolean isDraft, Replicas replicas, long nowNs) {
         this.intent = intent;
         this.isDraft = isDraft;
+        isOwn = isDraft;
         this.replicas = replicas;
         vm = intent.vm();
         asked = intent.wish();
@@ -88,6 +95,19 @@ public final class Request {
             changedNs = known.equals(intent) ? changedNs : nowNs;
             intent = known;
         }
+    }
+
+    /** The coordinator that took the command may reach a host that this one does not. */
+    void observe(Pass pass) {
+        refresh(pass.nowNs);
+        defers = !isOwn && livingHosts(pass).anyMatch(host -> !pass.reports.containsKey(host));
+    }
+
+    private static Stream<HostId> livingHosts(Pass pass) {
+        return pass.facts.hosts().keySet().stream()
+                .filter(host -> pass.facts.host(host).health() != CellFacts.Health.GONE
+                        && pass.facts.host(host).bootId() != null
+                        && !pass.facts.removed().contains(host));
     }
 
     /** Lets the operator hear of this version once the agents have it. */
@@ -144,7 +164,11 @@ public final class Request {
 
     /** Withdraws it once obstacles have lasted too long to be the lag of a report. */
     void block(String why, long nowNs) {
-        if (staysBlocked(why, SETTLE_NS, nowNs)) {
+        block(why, SETTLE_NS, nowNs);
+    }
+
+    void block(String why, long patienceNs, long nowNs) {
+        if (staysBlocked(why, patienceNs, nowNs)) {
             withdraw(why, nowNs);
         }
     }
@@ -152,7 +176,7 @@ public final class Request {
     boolean staysBlocked(String why, long patienceNs, long nowNs) {
         progress = why;
         blockedSinceNs = Math.min(blockedSinceNs, nowNs);
-        return nowNs - blockedSinceNs >= patienceNs;
+        return nowNs - blockedSinceNs >= patienceNs + (defers ? DEFER_NS : 0);
     }
 
     void advances(String how) {
@@ -193,10 +217,7 @@ public final class Request {
      * @param awaitsSilent whether a silent host counts even without a permit, until it is fenced
      */
     Optional<HostId> mayStart(Pass pass, boolean awaitsSilent) {
-        return pass.facts.hosts().keySet().stream()
-                .filter(host -> pass.facts.host(host).health() != CellFacts.Health.GONE
-                        && pass.facts.host(host).bootId() != null
-                        && !pass.facts.removed().contains(host))
+        return livingHosts(pass)
                 .filter(host -> !replicas.hasConfirmed(host, intent))
                 .filter(host ->
                         (pass.reports.containsKey(host) ? pass.supports(host, Capability.INTENTS) : awaitsSilent)

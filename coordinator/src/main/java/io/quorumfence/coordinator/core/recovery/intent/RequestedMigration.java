@@ -140,11 +140,14 @@ final class RequestedMigration implements Pursuit {
         VmEntry entry = vm.entry();
         String why = (entry.vm().equals(request.vm) ? "it" : entry.profile().name()) + " stays on "
                 + entry.at().host() + ": " + vm.detail();
-        if (vm.state() == ReturnOutlook.State.RETURNING) {
+        // Without its source's report, only the destination's list shows a migration.
+        boolean mayBeMigrating = !pass.reports.containsKey(entry.at().host())
+                && !pass.facts.mayBeDown(entry)
+                && pass.facts.host(destination()).vms().contains(entry.vm());
+        if (vm.state() == ReturnOutlook.State.RETURNING || mayBeMigrating) {
             request.advances(vm.detail());
-        } else if (request.staysBlocked(
-                why, Aborts.latest(entry).isPresent() ? Request.EFFECT_NS : BLOCKED_NS, pass.nowNs)) {
-            request.withdraw(why, pass.nowNs);
+        } else {
+            request.block(why, Aborts.latest(entry).isPresent() ? Request.EFFECT_NS : BLOCKED_NS, pass.nowNs);
         }
     }
 

@@ -11,10 +11,12 @@ import io.quorumfence.coordinator.core.recovery.placement.Placer;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.DiskUsers;
 import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -22,6 +24,7 @@ import io.quorumfence.model.recovery.VmFailure.Kind;
 import io.quorumfence.model.recovery.VmIntent.Result;
 import io.quorumfence.model.recovery.VmIntent.Stage;
 import io.quorumfence.model.recovery.VmIntent.Target;
+import io.quorumfence.model.recovery.VmIntent.Wish;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,10 +53,25 @@ final class RequestedStart implements Pursuit {
     public void admit(Pass pass) {
         // The start of a VM that runs replaces no other intent.
         check(pass);
-        if (!request.intent().hasEnded()) {
-            boolean wasRunning = runsOn(pass).isPresent() && !isStopping(pass);
-            request.accept(request.asked, new Target(pass.catalog.lastRun(vm), wasRunning, List.of()), pass.nowNs);
-            if (pass.catalog.vm(vm).filter(pass.facts::isDown).isPresent()) {
+        boolean wasRunning = runsOn(pass).isPresent() && !isStopping(pass);
+        if (!request.intent().hasEnded()
+                && !(wasRunning && book.inForce(vm, pass.nowNs).isPresent())) {
+            Wish asked = request.asked;
+            long guestMs = book.inForce(vm, pass.nowNs)
+                    .filter(any -> isStopping(pass) && runsOn(pass).isPresent())
+                    .map(stop -> stop.wish().deadlineMs())
+                    .orElse(0L);
+            request.accept(
+                    new Wish(
+                            asked.goal(),
+                            asked.host(),
+                            asked.from(),
+                            asked.force(),
+                            Math.min(StopCalls.DEADLINE_MAX_MS, asked.deadlineMs() + guestMs)),
+                    new Target(pass.catalog.lastRun(vm), wasRunning, List.of()),
+                    pass.nowNs);
+            // In a cell that is off, a retry would start the VM even after this intent has failed.
+            if (pass.catalog.vm(vm).filter(pass.facts::isDown).isPresent() && !pass.isCellOff) {
                 // If no agent takes the retry, the request fails with the VM's earlier failures.
                 pass.commands.add(
                         new RecoveryCommand.EditCatalog(new RecoveryCalls.Edit(List.of(), List.of(), List.of(vm))));
@@ -155,11 +173,12 @@ final class RequestedStart implements Pursuit {
             request.withdraw(failure.reason() + " (failed on " + failure.host() + ")", pass.nowNs);
         } else if (outlook.code().equals(Reason.HOST_ALIVE.code())
                 && !pass.facts.host(last).answers()) {
-            request.withdraw(
+            request.block(
                     "its last host, " + last
                             + ", is up, but its agent does not answer and so cannot say that the VM is off."
                             + " Start that agent, or fence the host with qf host fence "
                             + last,
+                    0,
                     pass.nowNs);
         } else if (outlook.phase() == VmOutlook.Phase.WAITING || outlook.phase() == VmOutlook.Phase.STARTING) {
             request.advances(outlook.detail().isEmpty() ? "it waits for its permit" : outlook.detail());
@@ -172,11 +191,10 @@ final class RequestedStart implements Pursuit {
     @Override
     public boolean settle(Pass pass) {
         Optional<HostId> host = request.mayStart(pass, false);
-        if (host.isPresent()
-                && !pass.reports.containsKey(host.get())
-                && request.leftMs(pass.nowNs) < 0
-                && request.hasTakenEffect(pass.nowNs)) {
-            String why = "the agent of " + host.get() + " got the order and no longer answers, so the VM may run there";
+        if (host.isPresent() && request.leftMs(pass.nowNs) < 0 && request.hasTakenEffect(pass.nowNs)) {
+
+            String why = "the agent of " + host.get()
+                    + " got the order and has not told its result, so the VM may run there";
             request.change(
                     request.intent().with(new Result(Stage.FAILED, null, request.failureCode(), why)), pass.nowNs);
         }
@@ -186,7 +204,8 @@ final class RequestedStart implements Pursuit {
 
     @Override
     public String overdue(Pass pass) {
-        return "it has not started within 3 minutes: " + request.progress();
+        return "it has not started within "
+                + Phrases.roughly(request.intent().wish().deadlineMs()) + ": " + request.progress();
     }
 
     /** The gate must know the VM's last host. Any member can say that a VM of a removed host is not with it. */

@@ -24,6 +24,7 @@ final class RequestedStop implements Pursuit {
     private final Request request;
     private final IntentBook book;
     private final VmId vm;
+    private boolean hasOrdered;
 
     /** The hosts that have had this intent while they started nothing. A later run there is an owner's. */
     private final Set<HostId> bound = new HashSet<>();
@@ -76,7 +77,10 @@ final class RequestedStop implements Pursuit {
         }
         // Nothing restarts a run that has ended as stopped.
         boolean hasEndedIt = request.intent().target().wasRunning() && !request.isOvertaken(pass);
-        Optional<HostId> starter = hasEndedIt ? Optional.empty() : request.mayStart(pass, replacesStart(pass));
+        Optional<HostId> starter = hasEndedIt
+                ? Optional.empty()
+                : request.mayStart(pass, false)
+                        .or(() -> request.mayStart(pass, true).filter(any -> replacesStart(pass)));
         if (starter.isPresent()) {
             request.advances(starter.get() + " has not confirmed that it will not start the VM");
         } else if (pass.facts.isListed(vm)) {
@@ -120,10 +124,14 @@ final class RequestedStop implements Pursuit {
         } else if (pass.runs(entry) && entry.run() == request.intent().target().run()) {
             boolean destroys = request.asked.goal() == Goal.STOP;
             request.advances(objection(pass, entry).orElseGet(() -> "its guest is being shut down" + trouble(pass)));
-            request.repeat(
-                    pass,
-                    new RecoveryCommand.StopGuest(new StopCalls.Stop(
-                            vm, entry.at(), destroys ? 0 : request.leftMs(pass.nowNs), destroys, null)));
+            // The agent saves and logs each order that has another deadline.
+            if (destroys || !hasOrdered || !pass.isStoppedByOperator(entry)) {
+                hasOrdered = true;
+                request.repeat(
+                        pass,
+                        new RecoveryCommand.StopGuest(new StopCalls.Stop(
+                                vm, entry.at(), destroys ? 0 : request.leftMs(pass.nowNs), destroys, null)));
+            }
         } else {
             request.advances("it is down, and no agent has recorded yet that it stays off");
         }

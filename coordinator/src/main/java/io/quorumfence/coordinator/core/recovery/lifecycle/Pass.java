@@ -64,6 +64,9 @@ public final class Pass {
     /** Hosts that are off because the whole cell is being powered down. */
     public final Set<HostId> poweredDown = new HashSet<>();
 
+    /** Only hosts that missed a shutdown of the cell are on. */
+    public boolean isCellOff;
+
     /** The VMs that an operator wants started now. */
     public final Map<VmId, Decision.Start> requested = new LinkedHashMap<>();
 

@@ -25,11 +25,10 @@ public final class PlannedWaits {
 
     private final Set<VmId> retried = new HashSet<>();
     private boolean isCellStopping;
-    private boolean isCellOff;
 
     /** @param retriedWhileOff only these count while the cell is off: a VM's own mark may be older than the shutdown */
     public void observe(Pass pass, boolean isCellStopping, boolean isCellOff, List<VmId> retriedWhileOff) {
-        this.isCellOff = isCellOff;
+        pass.isCellOff = isCellOff;
         this.isCellStopping = isCellStopping;
         List<VmEntry> down = pass.catalog.wanted().stream()
                 .filter(entry -> mayBeOff(pass, entry))
@@ -55,7 +54,7 @@ public final class PlannedWaits {
         if (isCellStopping) {
             return park(entry, RecoveryRefusal.CELL_SHUTDOWN, "it starts again when the cell is powered on");
         }
-        if (isCellOff) {
+        if (pass.isCellOff) {
             Set<VmId> asked = new HashSet<>(retried);
             pass.requested
                     .keySet()
