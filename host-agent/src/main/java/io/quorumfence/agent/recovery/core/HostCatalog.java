@@ -69,6 +69,11 @@ public final class HostCatalog {
     /** This host's starts from unchanged copies, until every peer has them. Beats treat them as reruns. */
     private final Set<Change> plainStarts = new HashSet<>();
 
+    /** The changes that this host's beat named when this process began, and how far its files went. */
+    private @Nullable List<BeatMarks.Mark> inherited;
+
+    private long savedUpTo;
+
     private int tombstones = TOMBSTONES;
     private long forgetNs = Long.MIN_VALUE;
 
@@ -150,6 +155,10 @@ public final class HostCatalog {
     }
 
     public void merge(Bundle bundle) {
+        Stream.ofNullable(bundle.sync())
+                .flatMap(sync -> sync.reached().stream())
+                .filter(row -> row.host().equals(self))
+                .forEach(row -> savedUpTo = row.stamp());
         Set<VmId> over = catalog.tombstones().admit(bundle.rows(), true);
         bundle.vms().stream()
                 .filter(vm -> !over.contains(vm.entry().vm()))
@@ -222,6 +231,7 @@ public final class HostCatalog {
             catalog.merge(new Sync(List.of(), List.of(), List.of(new Progress(host, marks.settled()))));
         }
         if (host.equals(self)) {
+            inherited = inherited == null ? marks.newest() : inherited;
             marks.newest().forEach(mark -> ownStamp = Math.max(ownStamp, mark.stamp()));
         }
     }
@@ -258,7 +268,28 @@ public final class HostCatalog {
         return catalog.isBehind(vm)
                 .filter(host -> !(isSeenNew || hasHeardAll())
                         || catalog.latestChange(vm).isPresent()
-                        || catalog.described(vm).isPresent());
+                        || catalog.described(vm).isPresent())
+                .or(() -> withoutLostChange(vm).map(copy -> self));
+    }
+
+    /** To forget a VM drops the notice of a missing change, and leaves a hold that only the change's host may lift. */
+    private Optional<StoredVm.Copy> withoutLostChange(VmId vm) {
+        return copies.own(vm)
+                .filter(copy -> copy.machine().isHeldFor(Machine.Hold.BEHIND))
+                .filter(copy -> lossHold().equals(copy.machine().hold())
+                        || (inherited != null
+                                && inherited.stream()
+                                        .anyMatch(mark -> mark.vm().equals(vm) && mark.stamp() > savedUpTo)));
+    }
+
+    /** Makes such a hold outlast this process. */
+    public void keepLoss(VmId vm) {
+        withoutLostChange(vm).ifPresent(copy -> copies.hold(vm, copy, lossHold()));
+    }
+
+    private Machine.Hold lossHold() {
+        return new Machine.Hold(
+                Machine.Hold.BEHIND, self + " has lost its last change, as after a restore from a backup");
     }
 
     /** The catalog's version of the VM, if this host has published it. */

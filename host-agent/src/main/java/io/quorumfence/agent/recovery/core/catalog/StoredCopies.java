@@ -209,6 +209,17 @@ public final class StoredCopies {
         }
     }
 
+    public void hold(VmId vm, Copy copy, Machine.Hold hold) {
+        update(
+                vm,
+                copy,
+                new Content(
+                        copy.presence(),
+                        copy.profile(),
+                        copy.machine().held(hold),
+                        definition(vm, copy).orElse(null)));
+    }
+
     /** Publishes that this host has no stopped VM where the given copy had one. */
     public void end(VmId vm, Copy last, List<Superseded> older) {
         end(StoredVm.entry(vm, last, VmEntry.State.STOPPED), older);

@@ -62,15 +62,7 @@ public final class OwnerActs {
         out.add(new HostAction.Note("VM " + name + " is held: " + why));
         Machine.Hold hold = new Machine.Hold(DIFFERS, why);
         StoredCopies copies = catalog.copies();
-        copies.usable(vm)
-                .ifPresent(copy -> copies.update(
-                        vm,
-                        copy,
-                        new StoredCopies.Content(
-                                copy.presence(),
-                                copy.profile(),
-                                copy.machine().held(hold),
-                                copies.definition(vm, copy).orElse(null))));
+        copies.usable(vm).ifPresent(copy -> copies.hold(vm, copy, hold));
         catalog.find(vm).filter(known -> known.entry().state() != State.STOPPED).ifPresent(known -> {
             VmEntry entry = known.entry();
             catalog.ownVersion(vm)

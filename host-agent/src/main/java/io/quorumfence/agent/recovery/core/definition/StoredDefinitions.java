@@ -320,6 +320,8 @@ public final class StoredDefinitions {
             // Only once, or the doubt would be back before a start that an operator has forced.
             acts.doubt(vm, stored.name(), verdict.why(), out);
             note(copy.with(new Lineage(lineage.base(), lineage.earlier(), true)));
+        } else if (verdict.is(Finding.BEHIND)) {
+            catalog.keepLoss(vm);
         } else if (verdict.is(Finding.OUTDATED)) {
             VmEntry entry = catalog.entries().vm(vm).orElse(null);
             if (entry == null || stored.saved() || judge.isDisplaced(copy) || !keep(copy, entry, scan.cell(), out)) {
@@ -401,7 +403,10 @@ public final class StoredDefinitions {
      */
     public Optional<String> refusal(VmId vm, Optional<List<Part>> images) {
         Verdict verdict = images.filter(any -> mayHave(vm) && !changes.isWatched(vm))
-                .map(some -> unread(vm, some).map(judge::of).orElseGet(() -> verdict(vm)))
+                .map(some -> unread(vm, some)
+                        .or(() -> find(vm).map(this::ended))
+                        .map(judge::of)
+                        .orElseGet(() -> verdict(vm)))
                 .or(() -> find(vm).map(judge::of))
                 .orElse(Verdict.CURRENT);
         return switch (verdict.finding()) {
@@ -412,6 +417,11 @@ public final class StoredDefinitions {
             case UNRELATED, CONTESTED ->
                 Optional.of(verdict.why() + "; qf explain vm " + vm + " names the command that chooses one");
         };
+    }
+
+    /** A VM that somebody starts has ended, although the last agent process saw it run. */
+    private LocalCopy ended(LocalCopy copy) {
+        return copy.runsIn(bootId) ? copy.with(Standing.SPARE, copy.upkeepOrNone()) : copy;
     }
 
     /** Whether libvirt may have a definition of the VM. Before a boot's first scan, it may have any. */
