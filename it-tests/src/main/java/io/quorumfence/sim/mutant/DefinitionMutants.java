@@ -148,6 +148,8 @@ final class DefinitionMutants {
                         .shownBy("restored-down-files-go-back"),
                 of(PLANNER, "author-has-its-change", "Holds", "confirmations.isLost(change)", "false")
                         .shownBy("change-lost-for-good"),
+                agent("loss-ends-with-the-agent", "StoredDefinitions", "catalog.keepLoss(vm);", "")
+                        .shownBy("lost-change-forgotten"),
                 agent("doubted-undefine-deletes", "StoredDefinitions", "!judge.of(copy).is(Finding.UNRELATED)", "true")
                         .shownBy("doubt-undefined"));
     }

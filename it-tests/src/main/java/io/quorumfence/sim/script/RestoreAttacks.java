@@ -19,9 +19,11 @@ import static io.quorumfence.sim.script.RecoveryStage.attack;
 import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.sim.schedule.Fault;
 import io.quorumfence.sim.world.SimBackup;
 import io.quorumfence.sim.world.SimBackup.OwnFiles;
+import io.quorumfence.sim.world.SimPlanner;
 import io.quorumfence.sim.world.VmSpec;
 import java.util.List;
 import java.util.Locale;
@@ -44,6 +46,10 @@ final class RestoreAttacks {
                                         RestoreAttacks::stalePeer),
                                 attack("restored-in-commit", "to the base image", RestoreAttacks::duringCommit),
                                 attack("change-lost-for-good", "only a coordinator heard", RestoreAttacks::lostForGood),
+                                attack(
+                                        "lost-change-forgotten",
+                                        "an operator stops the held VM",
+                                        RestoreAttacks::lostAndStopped),
                                 attack("edit-lost-for-good", "of a stopped VM", RestoreAttacks::lostEdit),
                                 attack("doubt-chosen-here", "an operator keeps the old disk", RestoreAttacks::keepOld),
                                 attack("doubt-undefined", "that deletes no VM", RestoreAttacks::undefineOld)))
@@ -167,6 +173,25 @@ final class RestoreAttacks {
         cell.mustShow("held catalog-behind");
         cell.recovery.choose(cell.h(1), VM, latest);
         cell.mustRunAs(latest, BOOT_MS);
+    }
+
+    private static void lostAndStopped(RecoveryStage cell) {
+        cell.coordinator.kill();
+        List.of(2, 3).forEach(host -> cell.recovery.stallFeeds(cell.h(host), true));
+        VmSpec latest = leaveDiskAfterBackup(cell).orElseThrow();
+        cell.loseFirstHost();
+        List.of(2, 3).forEach(host -> cell.recovery.stallFeeds(cell.h(host), false));
+        SimPlanner next = cell.recovery.startCoordinator();
+        var stop = next.ask(VM, new VmIntent.Wish(VmIntent.Goal.STOP, null, null, false));
+        cell.within(BOOT_MS, () -> stop.outcome().isPresent(), "the stop has no outcome");
+        restore(cell, OwnFiles.GO_BACK);
+        powerDown(cell, 1);
+        boot(cell, 1);
+        mustEnd(cell, next.ask(InventoryAttacks.wish(cell, VM, true, 2, ANY)), "catalog-behind");
+        cell.recovery.choose(cell.h(1), VM, Optional.of(latest));
+        cell.run(2 * START_MS);
+        mustEnd(cell, next.ask(InventoryAttacks.wish(cell, VM, true, 2, ANY)), "");
+        mustRun(cell, 2, latest);
     }
 
     private static void restoredFirst(RecoveryStage cell, OwnFiles own) {

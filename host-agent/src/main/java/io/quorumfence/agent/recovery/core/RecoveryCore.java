@@ -405,7 +405,7 @@ public final class RecoveryCore {
     /** The same for a start that may be a migration. That brings its own disks, which a spare copy then gets. */
     public Optional<String> startRefusal(VmId vm, boolean incoming, Scan.Cell cell) {
         boolean isSpare = stored.find(vm)
-                .filter(copy -> copy.standing() == LocalCopy.Standing.SPARE)
+                .filter(copy -> copy.standing() == LocalCopy.Standing.SPARE || stored.runsInThisBoot(copy))
                 .isPresent();
         if (jobs.starting.contains(vm) || cell.ignores(vm) || (incoming && isSpare)) {
             return Optional.empty();

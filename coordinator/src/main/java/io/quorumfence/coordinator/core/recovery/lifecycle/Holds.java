@@ -27,7 +27,11 @@ public final class Holds {
     }
 
     public Optional<Machine.Hold> of(VmEntry entry) {
-        return catalog.hold(entry).or(() -> unshared(entry));
+        // The hold in an entry that no agent has would never be lifted.
+        Optional<Machine.Hold> known = catalog.hold(entry);
+        return known.filter(hold -> hold.code().equals(Machine.Hold.BEHIND))
+                .or(() -> unshared(entry))
+                .or(() -> known);
     }
 
     /** A coordinator gets no definitions, so an entry that only it has heard of starts nowhere. */

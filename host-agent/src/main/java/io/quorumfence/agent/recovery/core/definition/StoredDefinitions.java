@@ -407,7 +407,7 @@ public final class StoredDefinitions {
                         .or(() -> find(vm).map(this::ended))
                         .map(judge::of)
                         .orElseGet(() -> verdict(vm)))
-                .or(() -> find(vm).map(judge::of))
+                .or(() -> find(vm).map(this::ended).map(judge::of))
                 .orElse(Verdict.CURRENT);
         return switch (verdict.finding()) {
             case CURRENT -> Optional.empty();
@@ -419,9 +419,13 @@ public final class StoredDefinitions {
         };
     }
 
-    /** A VM that somebody starts has ended, although the last agent process saw it run. */
+    /** The note of a running VM stays if the VM ends while the agent is away, and is being started when it returns. */
     private LocalCopy ended(LocalCopy copy) {
-        return copy.runsIn(bootId) ? copy.with(Standing.SPARE, copy.upkeepOrNone()) : copy;
+        boolean hasLeft = catalog.entries()
+                .vm(copy.vm())
+                .filter(entry -> !entry.home().equals(self) && entry.run() > copy.run())
+                .isPresent();
+        return copy.runsIn(bootId) && hasLeft ? copy.with(Standing.SPARE, copy.upkeepOrNone()) : copy;
     }
 
     /** Whether libvirt may have a definition of the VM. Before a boot's first scan, it may have any. */
