@@ -28,20 +28,20 @@ IsBound(h) == Named(FALSE) > Max({over[h], Named(TRUE)})
 Init == /\ newest = 0 /\ on = Hosts /\ asked = {} /\ proofs = {}
         /\ taken = Zero /\ over = Zero /\ obeyed = Zero /\ recorded = Zero /\ told = Zero
 
-Order == /\ newest < MaxOrder /\ newest' = newest + 1 /\ asked' = on
+OrderGiven == /\ newest < MaxOrder /\ newest' = newest + 1 /\ asked' = on
          /\ UNCHANGED <<on, taken, proofs, over, obeyed, recorded, told>>
 
-Take(h) == /\ h \in asked /\ asked' = asked \ {h} /\ taken' = [taken EXCEPT ![h] = newest]
+OrderTaken(h) == /\ h \in asked /\ asked' = asked \ {h} /\ taken' = [taken EXCEPT ![h] = newest]
            /\ UNCHANGED <<newest, on, proofs, over, obeyed, recorded, told>>
 
-Cancel(h) == /\ h \in on /\ asked' = asked \ {h} /\ taken' = [taken EXCEPT ![h] = 0]
+OrderCancelled(h) == /\ h \in on /\ asked' = asked \ {h} /\ taken' = [taken EXCEPT ![h] = 0]
              /\ over' = [over EXCEPT ![h] = newest] /\ told' = [told EXCEPT ![h] = newest]
              /\ UNCHANGED <<newest, on, proofs, obeyed, recorded>>
 
 Down(h) == h \in on /\ on' = on \ {h} /\ asked' = asked \ {h} /\ taken' = [taken EXCEPT ![h] = 0]
 Proof(h) == {[host |-> h, order |-> taken[h], returned |-> FALSE]}
 
-PowerOff(h) ==
+PowerSwitched(h) ==
     /\ taken[h] > 0 /\ Down(h) /\ obeyed' = [obeyed EXCEPT ![h] = taken[h]]
     /\ \/ UNCHANGED <<proofs, recorded>>
        \/ /\ recorded' = [recorded EXCEPT ![h] = taken[h]]
@@ -49,11 +49,11 @@ PowerOff(h) ==
     /\ UNCHANGED <<newest, over, told>>
 
 \* Also a crash or a reset.
-Reboot(h) == /\ Down(h) /\ proofs' = IF Has("RebootIsNoObeying") THEN proofs ELSE proofs \cup Proof(h)
+HostReset(h) == /\ Down(h) /\ proofs' = IF Has("RebootIsNoObeying") THEN proofs ELSE proofs \cup Proof(h)
              /\ UNCHANGED <<newest, over, obeyed, recorded, told>>
 
 \* A repeated command gives one shutdown several numbers, so a host that obeyed ends all that the record names.
-Boot(h) ==
+HostBoots(h) ==
     LET ended == IF obeyed[h] > 0 THEN Max({obeyed[h], Named(FALSE)}) ELSE 0 IN
     /\ h \notin on /\ on' = on \cup {h}
     /\ proofs' = {[p EXCEPT !.returned = @ \/ p.host = h] : p \in proofs}
@@ -63,13 +63,15 @@ Boot(h) ==
     /\ UNCHANGED <<newest, asked, taken>>
 
 \* From the record, and through a coordinator from another host.
-Learn(h) == /\ h \in on /\ \E g \in on : over' = [over EXCEPT ![h] = Max({@, over[g], Named(TRUE)})]
+RowsLand(h) == /\ h \in on /\ \E g \in on : over' = [over EXCEPT ![h] = Max({@, over[g], Named(TRUE)})]
             /\ UNCHANGED <<newest, on, asked, taken, proofs, obeyed, recorded, told>>
 
-Compact == /\ proofs' = {p \in proofs : ~p.returned}
+ProofsDropped == /\ proofs' = {p \in proofs : ~p.returned}
            /\ UNCHANGED <<newest, on, asked, taken, over, obeyed, recorded, told>>
 
-Next == Order \/ Compact \/ \E h \in Hosts : Take(h) \/ Cancel(h) \/ PowerOff(h) \/ Reboot(h) \/ Boot(h) \/ Learn(h)
+Next ==
+    \/ OrderGiven \/ ProofsDropped
+    \/ \E h \in Hosts : OrderTaken(h) \/ OrderCancelled(h) \/ PowerSwitched(h) \/ HostReset(h) \/ HostBoots(h) \/ RowsLand(h)
 Spec == Init /\ [][Next]_vars
 
 Standing == Max({recorded[h] : h \in Hosts})

@@ -36,59 +36,60 @@ Init ==
     /\ vm = [run |-> 1, on |-> FALSE, by |-> "owner"]
     /\ starting = {} /\ told = FALSE /\ wrong = {}
 
-Share(c, h) ==
+IntentShared(c, h) ==
     /\ book' = [book EXCEPT ![h] = Merged(@, book[c])]
     /\ UNCHANGED <<quiet, vm, starting, told, wrong>>
 
-Report(h, c) ==
+IntentReported(h, c) ==
     /\ book' = [book EXCEPT ![c] = Merged(@, book[h])]
     /\ quiet' = [quiet EXCEPT ![c] = IF IsClosed(h) /\ (Has("ReportsItsStarts") => h \notin starting) THEN @ \cup {h} ELSE @]
     /\ UNCHANGED <<vm, starting, told, wrong>>
 
 \* A stop applies to the run at which it was accepted, and follows the VM only into a run that recovery has started.
-Bind(c) ==
+IntentAccepted(c) ==
     /\ ~StopAsked \/ (book[c].stop # None /\ (Has("StopNamesItsRun") => vm.by = "recovery"))
     /\ book' = [book EXCEPT ![c].stop = vm.run]
     /\ UNCHANGED <<quiet, vm, starting, told, wrong>>
 
-Withdraw(c) ==
+IntentWithdrawn(c) ==
     /\ book[c].start = Open
     /\ book' = [book EXCEPT ![c].start = Withdrawn]
     /\ UNCHANGED <<quiet, vm, starting, told, wrong>>
 
-Tell(c) ==
+CommandEnded(c) ==
     /\ IsClosed(c) /\ ~vm.on /\ (Has("EveryHostConfirms") => quiet[c] = Hosts)
     /\ told' = TRUE
     /\ UNCHANGED <<book, quiet, vm, starting, wrong>>
 
-Begin(h) ==
+StartBegins(h) ==
     /\ starting = {} /\ ~vm.on /\ vm.run < MaxRun
     /\ Has("AgentChecksIntent") => MayStart(h)
     /\ Has("StartNamesItsRun") => vm.run = 1
     /\ starting' = {h}
     /\ UNCHANGED <<book, quiet, vm, told, wrong>>
 
-Started ==
+VmStarted ==
     /\ starting # {} /\ starting' = {}
     /\ vm' = [run |-> vm.run + 1, on |-> TRUE, by |-> "recovery"]
     /\ wrong' = wrong \cup (IF told THEN {"outcome"} ELSE {}) \cup (IF vm.run > 1 THEN {"owner"} ELSE {})
     /\ UNCHANGED <<book, quiet, told>>
 
-Stopped ==
+VmStopped ==
     /\ vm.on /\ (\E c \in Coordinators : book[c].stop = vm.run) /\ vm' = [vm EXCEPT !.on = FALSE]
     /\ wrong' = wrong \cup (IF vm.by = "owner after the stop" THEN {"owner"} ELSE {})
     /\ UNCHANGED <<book, quiet, starting, told>>
 
-Virsh ==
+OwnerActs ==
     /\ \/ vm.on /\ vm' = [vm EXCEPT !.on = FALSE]
        \/ /\ ~vm.on /\ starting = {} /\ vm.run < MaxRun
           /\ vm' = [run |-> vm.run + 1, on |-> TRUE, by |-> IF StopAsked THEN "owner after the stop" ELSE "owner"]
     /\ UNCHANGED <<book, quiet, starting, told, wrong>>
 
 Next ==
-    \/ \E c \in Coordinators : Bind(c) \/ Withdraw(c) \/ Tell(c) \/ \E h \in Hosts : Share(c, h) \/ Report(h, c)
-    \/ \E h \in Hosts : Begin(h)
-    \/ Started \/ Stopped \/ Virsh
+    \/ \E c \in Coordinators : IntentAccepted(c) \/ IntentWithdrawn(c) \/ CommandEnded(c)
+    \/ \E c \in Coordinators, h \in Hosts : IntentShared(c, h) \/ IntentReported(h, c)
+    \/ \E h \in Hosts : StartBegins(h)
+    \/ VmStarted \/ VmStopped \/ OwnerActs
 
 Spec == Init /\ [][Next]_vars
 

@@ -150,6 +150,8 @@ final class DefinitionMutants {
                         .shownBy("change-lost-for-good"),
                 agent("loss-ends-with-the-agent", "StoredDefinitions", "catalog.keepLoss(vm);", "")
                         .shownBy("lost-change-forgotten"),
+                agent("old-local-disk-starts", "DefinitionJudge", "part.tiesToHost()", "false")
+                        .shownBy("local-disk-left"),
                 agent("doubted-undefine-deletes", "StoredDefinitions", "!judge.of(copy).is(Finding.UNRELATED)", "true")
                         .shownBy("doubt-undefined"));
     }

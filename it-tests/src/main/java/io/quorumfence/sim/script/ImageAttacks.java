@@ -32,6 +32,7 @@ final class ImageAttacks {
                         3,
                         undefined,
                         ImageAttacks::unseenCommit),
+                attack("local-disk-left", "the old host keeps its file", 3, local, ImageAttacks::leftLocal),
                 attack("recovery-of-local-disk", "other hosts have a file of that name", 3, local, ImageAttacks::local),
                 attack("recovery-on-other-export", "a mount changes after the plan", ImageAttacks::otherExport),
                 attack("recovery-on-old-replica", "the VM's host wrote alone", ImageAttacks::oldReplica),
@@ -49,6 +50,22 @@ final class ImageAttacks {
     private static void snapshot(RecoveryStage cell) {
         cell.owners.snapshot(cell.h(1), VM);
         heldUntilItsHostReturns(cell, "held newer-overlay");
+    }
+
+    private static void leftLocal(RecoveryStage cell) {
+        InventoryAttacks.stop(cell);
+        cell.owners.define(cell.h(2), VM, true);
+        cell.run(START_MS);
+        cell.owners.startStored(cell.h(2));
+        cell.run(2 * START_MS);
+        InventoryAttacks.stop(cell);
+        cell.owners.startStored(cell.h(1));
+        cell.run(2 * START_MS);
+        cell.stage.must(!cell.runs(VM) && cell.domains(1).stored(VM).isPresent(), "DEFINITION", "h1 runs or drops it");
+        cell.recovery.choose(cell.h(1), VM, cell.domains(1).stored(VM));
+        cell.run(2 * START_MS);
+        cell.owners.startStored(cell.h(1));
+        cell.within(2 * START_MS, () -> cell.h(1).vms.isRunning(VM), "the operator's choice does not start");
     }
 
     private static void local(RecoveryStage cell) {

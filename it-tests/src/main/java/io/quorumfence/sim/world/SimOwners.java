@@ -141,7 +141,11 @@ public final class SimOwners {
 
     /** Defines a VM on a new disk, whatever became of its earlier definitions. */
     public VmSpec define(SimHost host, VmId vm) {
-        VmSpec spec = images.write(vm, images.create(SimImages.SHARED), true);
+        return define(host, vm, false);
+    }
+
+    public VmSpec define(SimHost host, VmId vm, boolean isLocal) {
+        VmSpec spec = images.write(vm, images.create(isLocal ? host.index : SimImages.SHARED), true);
         recovery.domains(host).stored.put(vm, spec);
         recovery.domains(host).changed();
         return spec;

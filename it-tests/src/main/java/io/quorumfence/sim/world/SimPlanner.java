@@ -261,6 +261,7 @@ public final class SimPlanner {
             cell.trace.note(cell.time.nowNs(), "planner: " + command);
         }
         if (command instanceof RecoveryCommand.AskGate ask) {
+            recovery.intents.look();
             recovery.guests.checkOrder(ask.question().vm(), planner.catalog());
             gate.ask(
                     ask.id(),

@@ -41,7 +41,9 @@ public final class Confirmations {
     private void noteLosses(HostId from, Catalog.Changes changes, Catalog.Sync sync) {
         sync.announced().stream()
                 .filter(change -> change.by().equals(from))
-                .forEach(change -> lost.put(change.vm(), change));
+                // A restored agent names the older change that its files have.
+                .forEach(
+                        change -> lost.merge(change.vm(), change, (old, now) -> old.stamp() > now.stamp() ? old : now));
         changes.vms().forEach(entry -> found(from, entry.vm(), entry.stamp()));
         changes.storedVms().forEach(row -> row.on(from).ifPresent(copy -> found(from, row.vm(), copy.version())));
     }

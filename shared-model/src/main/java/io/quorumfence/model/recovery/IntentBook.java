@@ -108,6 +108,15 @@ public final class IntentBook {
                 .isPresent();
     }
 
+    /** Whether that stop has succeeded. */
+    public boolean hasStopped(VmId vm, long run) {
+        return latest(vm)
+                .filter(intent -> intent.stage() == VmIntent.Stage.DONE
+                        && intent.goal().stops()
+                        && run <= intent.target().run())
+                .isPresent();
+    }
+
     /** Why the agent must not follow the order. Its coordinator may not have heard the latest. */
     public Optional<String> objection(RecoveryCalls.Start order, long nowNs) {
         InventoryCalls.Source source = order.source();

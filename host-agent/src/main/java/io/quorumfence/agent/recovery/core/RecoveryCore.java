@@ -377,6 +377,11 @@ public final class RecoveryCore {
         acts.operator(edit);
     }
 
+    /** Takes the place of an edit that forgets a run which is known to have been stopped. */
+    public void confirmStop(RecoveryCalls.Run run) {
+        acts.confirmStop(run);
+    }
+
     /** The VMs that this agent is starting or defining. */
     public List<VmId> starting() {
         return Stream.concat(jobs.starting.stream(), jobs.receiving.stream())

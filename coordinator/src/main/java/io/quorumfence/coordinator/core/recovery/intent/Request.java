@@ -44,6 +44,7 @@ public final class Request {
     private final boolean isOwn;
     private boolean isDraft;
     private boolean defers;
+    private Optional<Result> givenUp = Optional.empty();
     private String progress = "the hosts are checking it";
     private long changedNs;
     private long blockedSinceNs = Long.MAX_VALUE;
@@ -65,14 +66,14 @@ public final class Request {
         return intent;
     }
 
-    /** Whether it has an outcome, or goes on without this coordinator. */
+    /** Whether it has ended, or goes on without this coordinator. */
     public boolean isAccepted() {
         return confirmed.isPresent();
     }
 
     /** Empty until the other coordinators can learn it too. */
     public Optional<Result> outcome() {
-        return confirmed.filter(VmIntent::hasEnded).map(VmIntent::result);
+        return confirmed.filter(VmIntent::hasEnded).map(VmIntent::result).or(() -> givenUp);
     }
 
     /** What it waits for. */
@@ -100,7 +101,11 @@ public final class Request {
     /** The coordinator that took the command may reach a host that this one does not. */
     void observe(Pass pass) {
         refresh(pass.nowNs);
-        defers = !isOwn && livingHosts(pass).anyMatch(host -> !pass.reports.containsKey(host));
+        givenUp = Optional.empty();
+        // A start must not keep a VM that is down from its failover.
+        defers = !isOwn
+                && pass.catalog.vm(vm).filter(pass.facts::isDown).isEmpty()
+                && livingHosts(pass).anyMatch(host -> !pass.reports.containsKey(host));
     }
 
     private static Stream<HostId> livingHosts(Pass pass) {
@@ -122,7 +127,7 @@ public final class Request {
         if (!isDraft && !intent.hasEnded() && leftMs(nowNs) < 0) {
             String why =
                     "its deadline has passed, and no agent shows this coordinator what became of it; see qf status";
-            confirmed = Optional.of(intent.with(new Result(Stage.FAILED, null, ApiRefusal.NO_AGENTS.code(), why)));
+            givenUp = Optional.of(new Result(Stage.FAILED, null, ApiRefusal.NO_AGENTS.code(), why));
         }
     }
 

@@ -190,6 +190,34 @@ final class DefinitionJudge {
                 && KeptDefinitions.hasStaleDisk(copy.disks(), pending, machine);
     }
 
+    /**
+     * Why a start from a current definition would still use old data: the VM has gone on with a local disk of the same
+     * path elsewhere, as after a migration that copies the storage. The definition stays, because the file may return.
+     */
+    Optional<String> leftLocalDisk(LocalCopy copy) {
+        Catalog entries = catalog.entries();
+        VmEntry entry = entries.vm(copy.vm()).orElse(null);
+        if (entry == null
+                || entry.home().equals(self)
+                || copy.run() == 0
+                || copy.run() >= entry.run()
+                || copy.runsIn(bootId)
+                || copy.isEditOf(entry)
+                || !entries.policy(entry).hostsOrDefault().isEmpty()) {
+            return Optional.empty();
+        }
+        Stream<Machine> latest = entries.isStopped(copy.vm())
+                ? entries.usableCopies(copy.vm()).stream().map(StoredVm.Copy::machine)
+                : Stream.ofNullable(entry.machine());
+        return latest.filter(machine -> machine.home().equals(entry.home()))
+                .flatMap(machine -> machine.parts().stream())
+                .filter(part -> part.tiesToHost() && copy.disks().contains(part.need()))
+                .findFirst()
+                .map(part -> "the VM last ran on " + entry.home() + ", where " + part.need()
+                        + " counts as local; if the file on " + self + " is current, run qf vm define "
+                        + entry.profile().name() + " --force there");
+    }
+
     /** An operator has moved the stopped VM on from this definition. */
     boolean isDisplaced(LocalCopy copy) {
         return !copy.runsIn(bootId) && catalog.copies().mustGo(copy.vm(), copy.digest());

@@ -201,7 +201,7 @@ public final class OwnerActs {
             Machine released = machine == null ? null : forced(entry, machine);
             catalog.publishRun(entry.described(entry.profile(), released), known.definition());
         });
-        of(edit.forget()).ifPresent(this::forget);
+        of(edit.forget()).ifPresent(known -> forget(known, false));
         catalog.merge(new Bundle(List.of(), edit.policies(), edit.drains(), null, edit.origins()));
     }
 
@@ -218,8 +218,13 @@ public final class OwnerActs {
                 });
     }
 
+    /** Records a stop that was lost with its host. Its owner may have begun a later run, which must still count. */
+    public void confirmStop(RecoveryCalls.Run run) {
+        of(run).filter(known -> known.entry().state() != State.STOPPED).ifPresent(known -> forget(known, true));
+    }
+
     /** A persistent VM becomes a stopped one. Its host may be dead, so this host writes that host's copy. */
-    private void forget(Bundle.Vm known) {
+    private void forget(Bundle.Vm known, boolean keepsRun) {
         VmEntry entry = known.entry();
         VmId vm = entry.vm();
         Optional<StoredVm.Copy> stopped =
@@ -228,8 +233,12 @@ public final class OwnerActs {
         Definition definition =
                 stopped.flatMap(copy -> catalog.copies().definition(vm, copy)).orElse(known.definition());
         Optional<Machine.Hold> hold = catalog.entries().hold(last);
-        // Without its parts, or the new number would say that it was the last to use its disks.
-        catalog.publishRun(entry.ended(State.STOPPED).described(entry.profile(), null), null);
+        if (keepsRun) {
+            catalog.count(entry, current -> current.ended(State.STOPPED));
+        } else {
+            // Without its parts, or the new number would say that it was the last to use its disks.
+            catalog.publishRun(entry.ended(State.STOPPED).described(entry.profile(), null), null);
+        }
         Machine machine = last.machine();
         if (machine != null
                 && definition != null

@@ -410,7 +410,7 @@ public final class StoredDefinitions {
                 .or(() -> find(vm).map(this::ended).map(judge::of))
                 .orElse(Verdict.CURRENT);
         return switch (verdict.finding()) {
-            case CURRENT -> Optional.empty();
+            case CURRENT -> find(vm).flatMap(judge::leftLocalDisk);
             case OUTDATED -> Optional.of("the definition on " + self + " is out of date: " + verdict.why());
             case DELETED -> Optional.of(verdict.why());
             case BEHIND -> Optional.of(verdict.why() + "; see qf recovery");

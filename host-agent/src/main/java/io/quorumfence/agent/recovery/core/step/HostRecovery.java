@@ -335,7 +335,7 @@ public final class HostRecovery {
                 IntentBook.SHARE,
                 IntentBook.Shared.class,
                 shared -> shared.intents().forEach(intent -> intents.merge(intent, catalog::advance, agenda.nowNs)));
-        accept(RecoveryCalls.EDIT, RecoveryCalls.Edit.class, edit -> core.edit(edit, agenda.cell()));
+        accept(RecoveryCalls.EDIT, RecoveryCalls.Edit.class, this::edit);
         accept(
                 RecoveryCalls.PROCEED,
                 RecoveryCalls.Shutdown.class,
@@ -345,6 +345,15 @@ public final class HostRecovery {
                 RecoveryCalls.MEMORY,
                 RecoveryCalls.MemoryLimit.class,
                 limit -> commitLimitMiB = Math.max(0, limit.commitMiB()));
+    }
+
+    private void edit(RecoveryCalls.Edit edit) {
+        RecoveryCalls.Run down = edit.forget();
+        if (down != null && intents.hasStopped(down.vm(), down.run()) && !catalog.isStopped(down.vm())) {
+            core.confirmStop(down);
+        } else {
+            core.edit(edit, agenda.cell());
+        }
     }
 
     private void serveMembers() {
