@@ -100,11 +100,20 @@ final class Owners {
     private void awaitRestartIfCrashed(Domain vm) {
         if (inventory().running(vm.uuid()).isEmpty()) {
             log.note(vm.host(), "  # qemu has crashed");
-            await(
+            boolean isBack = await(
                     () -> inventory().qemus().stream()
                             .anyMatch(qemu -> qemu.domain().uuid().equals(vm.uuid())
                                     && !qemu.writes().isEmpty()),
                     RESTART);
+            if (!isBack) {
+                // Its image is gone, say. Later commands take it for stopped, and a repair would restart it.
+                log.note("", "qf vm stop " + vm.uuid());
+                cell.lab()
+                        .managementServer()
+                        .qf("vm", "stop", vm.uuid())
+                        .within(COMMAND)
+                        .run();
+            }
         }
     }
 

@@ -149,7 +149,10 @@ public final class IntentWatch {
                 && !request.isDraft()
                 && one.endedNs == NEVER
                 && !isPlacedAfter(one.vm, one.answeredNs)
-                && cell.hosts().stream().noneMatch(host -> host.vms.isRunning(one.vm))) {
+                && cell.hosts().stream()
+                        .noneMatch(host -> host.vms.isRunning(one.vm)
+                                && !(host.freezer.isClosed() && request.intent().stage() == Stage.DONE))) {
+            // The paused qemu on a fenced host never runs again.
             cell.oracle.fates.stoppedByOwner(one.vm);
         }
         Stream.concat(Stream.of(request), known.stream())

@@ -322,12 +322,23 @@ public final class StoredDefinitions {
             note(copy.with(new Lineage(lineage.base(), lineage.earlier(), true)));
         } else if (verdict.is(Finding.BEHIND)) {
             catalog.keepLoss(vm);
-        } else if (verdict.is(Finding.OUTDATED)) {
+        } else if (verdict.is(Finding.OUTDATED) && !(scan.cell().hookEnforces() && mayBeLatest(vm))) {
             VmEntry entry = catalog.entries().vm(vm).orElse(null);
             if (entry == null || stored.saved() || judge.isDisplaced(copy) || !keep(copy, entry, scan.cell(), out)) {
                 out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), verdict.why()));
             }
         }
+    }
+
+    /** A host that lacked the VM's last run may have forgotten it, and left no definition that is known to be newer. */
+    private boolean mayBeLatest(VmId vm) {
+        return catalog.entries()
+                .vm(vm)
+                .filter(entry -> entry.state() == State.STOPPED && entry.machine() == null)
+                .filter(entry -> catalog.entries().stored(vm).copies().stream()
+                        .filter(copy -> copy.run() == entry.run())
+                        .allMatch(copy -> copy.machine().isHeldFor(Machine.Hold.BEHIND)))
+                .isPresent();
     }
 
     private static Optional<List<Part>> partsOf(VmId vm, Scan scan) {
