@@ -69,7 +69,8 @@ public record CellCertificate(X509Certificate own, X509Certificate authority) {
             return Optional.of("is not valid yet, so check this host's clock; until then " + loss);
         }
         if (now.isAfter(end)) {
-            return Optional.of("expired at " + end + "; until " + owner + " has a new one " + loss);
+            return Optional.of("expired at " + end + ", unless this host's clock is ahead; until " + owner
+                    + " has a new one " + loss);
         }
         return now.isBefore(end.minus(NOTICE))
                 ? Optional.empty()

@@ -249,7 +249,7 @@ final class Answers {
 
     private static String tlsTrouble(Throwable cause) {
         if (find(cause, CertificateExpiredException.class) != null) {
-            return "the certificate or its CA has expired";
+            return "the certificate or its CA has expired, by this machine's clock";
         }
         if (find(cause, CertificateNotYetValidException.class) != null) {
             return "the certificate is not valid yet, by this machine's clock";
@@ -264,7 +264,7 @@ final class Answers {
         }
         SSLException refused = find(cause, SSLException.class);
         boolean ours = refused != null && String.valueOf(refused.getMessage()).contains("certificate");
-        return ours ? "it rejects this machine's certificate" : "the handshake failed";
+        return ours ? "it rejects this machine's certificate; check its clock and its CA" : "the handshake failed";
     }
 
     private static <T extends Throwable> @Nullable T find(Throwable cause, Class<T> type) {

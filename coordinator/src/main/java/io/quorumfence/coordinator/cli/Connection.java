@@ -99,6 +99,10 @@ final class Connection {
                 || failure instanceof NoRouteToHostException) {
             return "no coordinator at " + base;
         }
+        if (failure instanceof SSLException
+                && String.valueOf(failure.getMessage()).contains("validity check")) {
+            return "the certificate of " + base + " has expired or is not valid yet, by this machine's clock";
+        }
         if (failure instanceof SSLException) {
             return "TLS with " + base + " failed; name its authority with --coordinator-ca or QF_CA, and use a name"
                     + " that its certificate lists: " + failure.getMessage();

@@ -140,10 +140,11 @@ class HttpAgentCallsTest {
         authority.files("h3", past);
         try (FakeCell old = FakeCell.start(vertx, authority, "h3")) {
             AgentCalls calls = calls(authority.files("coordinator"));
-            assertThat(why(calls, old.address("h3"))).isEqualTo("TLS: the certificate or its CA has expired");
+            assertThat(why(calls, old.address("h3")))
+                    .isEqualTo("TLS: the certificate or its CA has expired, by this machine's clock");
         }
         assertThat(why(calls(authority.files("coordinator2", past)), cell.address("h1")))
-                .isEqualTo("TLS: it rejects this machine's certificate");
+                .isEqualTo("TLS: it rejects this machine's certificate; check its clock and its CA");
     }
 
     private String why(AgentCalls calls, AgentAddress agent) {

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  * one anything, so nothing of a dead host would start. On a thread of its own, for the files may be on a sick disk.
  */
 public final class CertificateWatch {
-    private static final Duration EVERY = Duration.ofHours(1);
+    /** A step of the clock can end the certificate at any time, and open connections hide that. */
+    private static final Duration EVERY = Duration.ofSeconds(30);
 
     private CertificateWatch() {}
 

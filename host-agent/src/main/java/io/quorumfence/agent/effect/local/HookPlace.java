@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.HookMode;
+import io.quorumfence.file.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,10 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -115,15 +119,43 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
             return Optional.of("libvirt does not see " + file + ": mount its directory into libvirt's container");
         }
         Path entry = root.find(one.resolveSibling("")).resolve(one.getFileName());
-        // Libvirt looks for hooks when it starts, and never again.
-        FileTime since = Files.getLastModifiedTime(entry, LinkOption.NOFOLLOW_LINKS);
+        return isNewerThanDaemon(entry)
+                ? Optional.of("libvirt was started before " + one + " was installed: restart it, VMs keep running")
+                : Optional.empty();
+    }
+
+    /**
+     * libvirt looks for hooks only when it starts. So a note names the hook, and the daemon that ran without it; every
+     * other daemon has it, whatever the clock says. The package writes that note too. Only for a hook without a note do
+     * the files' dates decide, once.
+     */
+    private boolean isNewerThanDaemon(Path entry) throws IOException {
+        Map<String, Object> found = Files.readAttributes(entry, "unix:*", LinkOption.NOFOLLOW_LINKS);
+        FileTime changed = (FileTime) Objects.requireNonNull(found.get("ctime"));
+        FileTime modified = (FileTime) Objects.requireNonNull(found.get("lastModifiedTime"));
+        String hook = found.get("ino") + " " + changed.to(TimeUnit.SECONDS) + " ";
+        String running = "";
+        boolean seemsNewer = false;
         for (Path daemon : daemons) {
-            if (rootOf(daemon).isPresent() && Files.getLastModifiedTime(daemon).compareTo(since) < 0) {
-                return Optional.of(
-                        "libvirt was started before " + one + " was installed: restart it, VMs keep running");
+            if (running.isEmpty() && rootOf(daemon).isPresent()) {
+                FileTime started = Files.getLastModifiedTime(daemon);
+                running = Files.readString(daemon).strip() + " " + started.to(TimeUnit.SECONDS);
+                seemsNewer = started.compareTo(changed) < 0 && started.compareTo(modified) < 0;
             }
         }
-        return Optional.empty();
+        Path note = file.resolveSibling("hook-installed");
+        String noted = Files.isReadable(note)
+                ? Files.readString(note, StandardCharsets.ISO_8859_1).strip()
+                : "";
+        if (!noted.startsWith(hook)) {
+            noted = hook + (seemsNewer ? running : "none");
+            try {
+                DurableFiles.replace(note, noted + "\n", DurableFiles.READABLE);
+            } catch (IOException e) {
+                return seemsNewer; // A full disk must not switch the hook off.
+            }
+        }
+        return noted.equals(hook + running);
     }
 
     /** A daemon in a container has its own /etc. One that is not running will start with the host's. */

@@ -78,6 +78,45 @@ class HookPlaceTest {
     }
 
     @Test
+    void aRestartOfLibvirtHelpsWhateverTheClockSays() throws IOException {
+        Files.setLastModifiedTime(daemon, FileTime.fromMillis(10_000));
+        assertThat(look().enforces()).isFalse();
+        assertThat(look().enforces()).isFalse();
+
+        Files.setLastModifiedTime(daemon, FileTime.fromMillis(5_000));
+        assertThat(look().enforces()).isTrue();
+    }
+
+    @Test
+    void aBootWithAClockFarBehindKeepsTheHookInForce() throws IOException {
+        assertThat(look().enforces()).isTrue();
+        Files.setLastModifiedTime(daemon, FileTime.fromMillis(5_000));
+        assertThat(look().enforces()).isTrue();
+    }
+
+    @Test
+    void aDateInTheFutureOnTheHookChangesNothing() throws IOException {
+        Files.setLastModifiedTime(hook, FileTime.from(Instant.now().plusSeconds(8 * 3600)));
+        assertThat(look().enforces()).isTrue();
+    }
+
+    @Test
+    void thePackagesNoteOverrulesTheDates() throws Exception {
+        String line = Files.readAllLines(Path.of("../packaging/agent/postinst")).stream()
+                .filter(one -> one.contains("hook-installed"))
+                .findFirst()
+                .orElseThrow()
+                .replace("/var/lib/quorumfence", dir.toString());
+        String script = "hook=$0 daemon=$1; " + line;
+        assertThat(new ProcessBuilder("sh", "-c", script, hook.toString(), daemon.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+
+        assertThat(look().trouble()).get().asString().contains("restart it");
+    }
+
+    @Test
     void oneThatWasInstalledByHandBesideItIsNoticed() throws IOException {
         Files.copy(PROGRAM, dir.resolve("qemu"));
 
