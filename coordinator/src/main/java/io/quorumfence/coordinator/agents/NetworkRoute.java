@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -20,6 +21,9 @@ import java.util.stream.IntStream;
  */
 public final class NetworkRoute {
     private static final long RETURN_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A network that loses only large packets passes every read, so each return to it costs a call. */
+    private static final long AVOID_NS = TimeUnit.MINUTES.toNanos(5);
 
     private final Vertx vertx;
     private final List<String> addresses;
@@ -99,6 +103,10 @@ public final class NetworkRoute {
         void send(int position) {
             if (!attempts.containsKey(position)) {
                 start(position).onComplete(done -> {
+                    if (done.cause() instanceof TimeoutException && position == current) {
+                        current = (position + 1) % addresses.size();
+                        firstTriedNs = System.nanoTime() + AVOID_NS;
+                    }
                     if (done.failed()
                             && !Answers.mayHaveArrived(done.cause())
                             && !result.future().isComplete()) {

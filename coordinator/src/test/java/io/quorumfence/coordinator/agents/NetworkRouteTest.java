@@ -79,6 +79,16 @@ class NetworkRouteTest {
     }
 
     @Test
+    void afterACallHasTimedOutReadsDoNotLeadBackToItsNetwork() {
+        var unused = route.send(this::attempt);
+        answers.get(0).fail(new TimeoutException());
+        unused = route.read(this::attempt);
+        answers.get(1).complete("status");
+        unused = route.send(this::attempt);
+        assertThat(asked).containsExactly("a", "b", "b");
+    }
+
+    @Test
     void aSilentNetworkDelaysAReadOnlyByThePatience() {
         NetworkRoute impatient = new NetworkRoute(vertx, List.of("a", "b"), 1);
         Promise<String> read = Promise.promise();

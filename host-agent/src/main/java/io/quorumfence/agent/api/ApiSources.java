@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What the read-only pages show. Health is asked for on the event loop and must lie ready; the others are made on a
@@ -30,5 +31,15 @@ public record ApiSources(
 
     public ApiSources {
         pages = Map.copyOf(pages);
+    }
+
+    /** The same with one more route. */
+    public ApiSources with(ApiCall<?> call) {
+        return new ApiSources(
+                health,
+                status,
+                scrape,
+                pages,
+                Stream.concat(calls.stream(), Stream.of(call)).toList());
     }
 }

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Raises an alert while a peer keeps a revision of the cell file that this host has missed. It asks one peer at a time,
@@ -88,12 +87,7 @@ final class CellFileWatch {
                 Question.class,
                 Threads.queueing("cell-file", 1),
                 question -> CompletableFuture.completedFuture(own().orElse(new Revisions(List.of()))));
-        return new ApiSources(
-                api.health(),
-                api.status(),
-                api.scrape(),
-                api.pages(),
-                Stream.concat(api.calls().stream(), Stream.of(call)).toList());
+        return api.with(call);
     }
 
     void start() {

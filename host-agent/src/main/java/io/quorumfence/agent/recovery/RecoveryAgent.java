@@ -4,6 +4,7 @@ import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.alert.AlertLedger;
 import io.quorumfence.agent.effect.local.HookDisks;
+import io.quorumfence.agent.effect.peer.PathProbe;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.host.disk.Disks;
@@ -58,6 +59,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -86,6 +88,10 @@ public final class RecoveryAgent {
     private final HostResources resources;
     private final ChangedVms changedVms;
     private final VmMigrator migrator;
+
+    /** Complete once recovery is enabled, which precedes every migration. */
+    private final CompletableFuture<PathProbe> paths = new CompletableFuture<>();
+
     private volatile BiConsumer<VmId, String> names = (vm, name) -> {};
 
     /**
@@ -128,7 +134,8 @@ public final class RecoveryAgent {
         hypervisor = spec.hypervisor().apply(runner::vmsChanged);
         resources = new HostResources(threads, runner::vmsChanged);
         changedVms = new ChangedVms(spec.self(), resources, spec.peers());
-        migrator = new VmMigrator(hypervisor, MigrationNetwork.of(spec.peers()), new MigrationNotes(spec.run()));
+        migrator = new VmMigrator(
+                hypervisor, MigrationNetwork.of(spec.peers(), paths::join), new MigrationNotes(spec.run()));
         migrator.serve(runner, threads);
         ForcedEnds forced = new ForcedEnds(spec.run(), List.of("timeout", "2", "systemctl", "is-system-running"));
         new HostWatch(spec, hypervisor, forced, resources, new ImageChains(resources, threads, runner::vmsChanged))
@@ -203,6 +210,7 @@ public final class RecoveryAgent {
         }
         Vertx vertx = Vertx.vertx(LoopOptions.small());
         changedVms.connect(vertx);
+        paths.complete(new PathProbe(vertx, spec.peers()));
         new PeerFeeds(vertx, spec.peers(), threads).serve(runner);
     }
 

@@ -47,6 +47,11 @@ public final class Cables {
         drop(matches(host, plane, direction, peers), " numgen random mod 100 <= " + (percent - 1) + " drop");
     }
 
+    /** Drops those packets of a cut that are longer than so many bytes, as a port with too small an MTU does. */
+    public void loseLarge(String host, String plane, Direction direction, List<String> peers, int bytes) {
+        drop(matches(host, plane, direction, peers), " meta length > " + bytes + " drop");
+    }
+
     /** Delays each packet to and from the host by {@code by}, plus or minus up to {@code jitter}. */
     public synchronized void delay(String host, String plane, Duration by, Duration jitter) {
         Command.of("bash", boxScript, "delay", labDir, host, plane, by.toMillis() + "+" + jitter.toMillis())

@@ -15,6 +15,7 @@ final class NetworkVerbs {
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("cut", NetworkVerbs::cut);
         verbs.put("lose-packets", NetworkVerbs::lose);
+        verbs.put("lose-large-packets", NetworkVerbs::loseLarge);
         verbs.put("delay-packets", NetworkVerbs::delay);
         verbs.put("limit-rate", NetworkVerbs::limit);
         verbs.put("heal", NetworkVerbs::heal);
@@ -36,6 +37,14 @@ final class NetworkVerbs {
             throw keys.wrong("percent is from 1 to 100, not " + percent);
         }
         return onLinks(keys, cast, (cables, host, plane) -> cables.lose(host, plane, direction, peers, percent));
+    }
+
+    private static Action loseLarge(Yaml value, Cast cast) {
+        Keys keys = value.keys("lose-large-packets", "host");
+        Cables.Direction direction = direction(keys);
+        List<String> peers = keys.find("from").map(cast::hosts).orElse(List.of());
+        int bytes = keys.number("above", 1400);
+        return onLinks(keys, cast, (cables, host, plane) -> cables.loseLarge(host, plane, direction, peers, bytes));
     }
 
     private static Action delay(Yaml value, Cast cast) {

@@ -1,14 +1,14 @@
 package io.quorumfence.agent.recovery.migration;
 
+import io.quorumfence.agent.effect.peer.PathProbe;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,19 +17,16 @@ import org.slf4j.LoggerFactory;
 public record MigrationNetwork(Map<HostId, List<PeerSettings.Door>> peers, Predicate<String> answers) {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationNetwork.class);
 
-    /** Outlasts one lost packet on a link that other migrations fill. */
-    private static final int CONNECT_MS = 2_500;
-
-    /** A network works if the destination's agent takes a connection on it. */
-    public static MigrationNetwork of(PeerSettings peers) {
-        return new MigrationNetwork(peers.doors(), address -> {
-            try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(address, peers.port()), CONNECT_MS);
-                return true;
-            } catch (IOException e) {
-                return false;
-            }
-        });
+    /** A busy agent is no reason to take another network. */
+    public static MigrationNetwork of(PeerSettings peers, Supplier<PathProbe> probe) {
+        return new MigrationNetwork(
+                peers.doors(),
+                address -> peers.doors().entrySet().stream()
+                        .filter(peer -> peer.getValue().stream()
+                                .anyMatch(door -> door.address().equals(address)))
+                        .map(peer -> probe.get().test(peer.getKey(), address))
+                        .anyMatch(
+                                verdict -> verdict == PathProbe.Verdict.WORKS || verdict == PathProbe.Verdict.UNKNOWN));
     }
 
     /** Blocks. An IPv6 address is in brackets. If no network works, libvirt's error will be about the ordered one. */
@@ -47,7 +44,7 @@ public record MigrationNetwork(Map<HostId, List<PeerSettings.Door>> peers, Predi
                 .orElse(ordered);
         if (!chosen.equals(ordered)) {
             LOG.warn(
-                    "{} does not answer on the network {}, so VM {} migrates on {}",
+                    "{} does not answer on the network {}, or large packets are lost there, so VM {} migrates on {}",
                     order.destination(),
                     ordered.plane(),
                     order.vm(),
