@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The CPU features of a running guest, which the destination of a live migration must have. They are the id of the
- * part that states its {@link Requirement.Cpu}. No agent refuses a start because of them.
+ * The CPU features of a running guest, which the destination of a live migration must have. They are the first id of
+ * the part that states its {@link Requirement.Cpu}. No agent refuses a start because of them.
  *
  * <p>A host that cannot take the running guest reports the part as missing, with a reason. An older agent reports it as
  * missing too, but without a reason.
@@ -22,6 +22,34 @@ public final class GuestCpu {
             "restart the VM with a CPU model that all hosts have; see docs/reference/migration.md#cpus";
 
     private GuestCpu() {}
+
+    /**
+     * What the ids of the part say. Agents before 0.6 write and read only the features.
+     *
+     * @param qemu the version of the qemu that listed the features at the guest's start
+     * @param processor that of the host where the guest runs now; empty if unknown
+     */
+    public record Origin(String features, long qemu, String processor) {
+        /** The part must have ids. */
+        public static Origin of(Part part) {
+            List<String> ids = part.ids();
+            return ids.size() >= 3 && ids.get(1).matches("\\d{1,18}")
+                    ? new Origin(ids.get(0), Long.parseLong(ids.get(1)), ids.get(2))
+                    : new Origin(ids.get(0), 0, "");
+        }
+
+        public List<String> ids() {
+            return processor.isEmpty() ? List.of(features) : List.of(features, String.valueOf(qemu), processor);
+        }
+
+        /** If no version was noted, and the host now lists other features, the guest started under an older qemu. */
+        private Origin runningOn(Origin host) {
+            long assumed = features.equals(host.features) ? host.qemu : host.qemu - 1;
+            return host.processor.isEmpty()
+                    ? this
+                    : new Origin(features, processor.isEmpty() ? assumed : qemu, host.processor);
+        }
+    }
 
     public static boolean isFeatures(Part part) {
         return part.requirement() instanceof Requirement.Cpu;
@@ -48,7 +76,17 @@ public final class GuestCpu {
         return known.isEmpty()
                 ? now
                 : now.madeOf(now.parts().stream()
-                        .map(part -> isFeatures(part) ? known.get() : part)
+                        .map(part -> isFeatures(part) ? kept(part, known.get()) : part)
                         .toList());
+    }
+
+    private static Part kept(Part now, Part known) {
+        return now.ids().isEmpty()
+                ? known
+                : new Part(
+                        known.need(),
+                        known.use(),
+                        Origin.of(known).runningOn(Origin.of(now)).ids(),
+                        known.unknown());
     }
 }

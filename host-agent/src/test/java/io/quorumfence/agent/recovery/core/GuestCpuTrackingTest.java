@@ -57,6 +57,19 @@ class GuestCpuTrackingTest {
     }
 
     @Test
+    void aGuestOfAnOlderAgentGetsItsHostsProcessorAndKeepsItsQemuThroughUpgrades() {
+        assertThat(scan(first, new Active(1, true), OLD, "700", "one")).containsExactly(OLD, "700", "one");
+        assertThat(scan(first, new Active(1, true), NEW, "900", "one")).containsExactly(OLD, "700", "one");
+        second.follow(first);
+        assertThat(scan(second, new Active(5, true, true), NEW, "900", "two")).containsExactly(OLD, "700", "two");
+    }
+
+    @Test
+    void aGuestOfAnOlderAgentCountsAsStartedBeforeAnUpgradeThatChangedTheList() {
+        assertThat(scan(first, new Active(1, true), NEW, "900", "one")).containsExactly(OLD, "899", "one");
+    }
+
+    @Test
     void aRestartedGuestHasThoseOfItsNewHost() {
         first.crash();
         second.follow(first);

@@ -27,13 +27,19 @@ import org.w3c.dom.Element;
  * @param guest those of a guest that was started here. They are a subset of the host's, so an identical host has them
  * @param host those that this host can give to a guest; empty if libvirt cannot tell
  * @param known those for which this host's libvirt has a name; empty if that is not known
+ * @param qemu the version of this host's qemu, as libvirt numbers it
+ * @param processor a description of this host's {@link Processor}; empty if it is not known
  */
-public record CpuFeatures(Set<String> guest, Set<String> host, Set<String> known) {
+public record CpuFeatures(Set<String> guest, Set<String> host, Set<String> known, long qemu, String processor) {
     private static final Path NAMES = Path.of("/usr/share/libvirt/cpu_map/x86_features.xml");
     private static final Pattern NAME = Pattern.compile("<feature name=['\"]([^'\"]+)");
 
     /** These follow from the guest's topology or kernel. Releases of libvirt and qemu differ in reporting them. */
     private static final Set<String> NOT_OF_HOST = Set.of("ht", "cmp_legacy", "osxsave", "ospke");
+
+    public CpuFeatures(Set<String> guest, Set<String> host, Set<String> known) {
+        this(guest, host, known, 0, "");
+    }
 
     /**
      * The part of a running x86 guest, still without its features. libvirt shows a host-model CPU as it was expanded at
@@ -74,7 +80,9 @@ public record CpuFeatures(Set<String> guest, Set<String> host, Set<String> known
         guest.removeAll(cpu.disabled());
         guest.removeAll(NOT_OF_HOST);
         guest.retainAll(host);
-        return new CpuFeatures(guest, host, names());
+        Set<String> names = names();
+        return new CpuFeatures(
+                guest, host, names, libvirt.getVersion(), Processor.describe(Path.of("/proc/cpuinfo"), names));
     }
 
     private static Set<String> names() throws IOException {
@@ -87,8 +95,7 @@ public record CpuFeatures(Set<String> guest, Set<String> host, Set<String> known
     }
 
     public Place asPlace() {
-        return new Place(
-                "", Stream.of(guest, host, known).map(CpuFeatures::joined).toList());
+        return new Place("", List.of(joined(guest), joined(host), joined(known), String.valueOf(qemu), processor));
     }
 
     /**
@@ -96,20 +103,26 @@ public record CpuFeatures(Set<String> guest, Set<String> host, Set<String> known
      * MISSING, because a coordinator of any release refuses a restart for most others.
      */
     public static Sight sight(Part part, Optional<Place> place) {
-        Optional<List<String>> found = place.map(Place::ids).filter(ids -> ids.size() == 3);
+        Optional<List<String>> found = place.map(Place::ids).filter(ids -> ids.size() == 5);
         if (part.ids().isEmpty()) {
-            return Sight.present(found.map(ids -> ids.get(0)).filter(guest -> !guest.isEmpty()).stream()
-                    .toList());
+            return Sight.present(found.filter(ids -> !ids.get(0).isEmpty())
+                    .map(ids -> new GuestCpu.Origin(ids.get(0), Long.parseLong(ids.get(3)), ids.get(4)).ids())
+                    .orElse(List.of()));
         }
         Sight present = Sight.present(part.ids());
-        return found.map(ids -> objection(part.ids().get(0), ids))
+        return found.map(ids -> objection(GuestCpu.Origin.of(part), ids))
                 .orElse(Optional.of("has not checked the guest's CPU features yet"))
                 .map(why -> present.flawed(Part.Flaw.MISSING, why))
                 .orElse(present);
     }
 
-    /** A feature that only a newer libvirt can name does not count, or identical hosts would differ in an upgrade. */
-    private static Optional<String> objection(String needed, List<String> here) {
+    /**
+     * Two kinds of feature do not count, or identical hosts would differ in an upgrade: one that only a newer libvirt
+     * can name, and one that a newer qemu has stopped listing for the same processor. qemu keeps the latter for the
+     * machine types of running guests, but libvirt asks it without a machine type.
+     */
+    private static Optional<String> objection(GuestCpu.Origin origin, List<String> here) {
+        String needed = origin.features();
         if (needed.equals(here.get(0))) {
             return Optional.empty();
         }
@@ -118,8 +131,12 @@ public record CpuFeatures(Set<String> guest, Set<String> host, Set<String> known
             return Optional.of("gets no CPU features from libvirt (see virsh domcapabilities there)");
         }
         Set<String> known = split(here.get(2));
+        boolean isNewerQemu = Long.parseLong(here.get(3)) > origin.qemu();
+        Processor own = Processor.of(here.get(4));
+        Processor source = Processor.of(origin.processor());
         List<String> missing = split(needed).stream()
                 .filter(feature -> !host.contains(feature) && (known.isEmpty() || known.contains(feature)))
+                .filter(feature -> !(isNewerQemu && own.replaces(source, feature)))
                 // The message names only the first few, and the many details of nested virtualization say least.
                 .sorted(Comparator.<String, Boolean>comparing(feature -> feature.startsWith("vmx-"))
                         .thenComparing(Comparator.naturalOrder()))

@@ -8,11 +8,13 @@ import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.agent.recovery.host.Xml;
 import io.quorumfence.agent.recovery.host.xml.CpuFeatures;
+import io.quorumfence.agent.recovery.host.xml.Processor;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +66,55 @@ class CpuFeaturesTest {
         assertThat(objection(KNOWN, KNOWN)).isEmpty();
     }
 
+    private static final Set<String> NAMES = Set.of("arch-capabilities", "avx2", "rtm", "sse4.1", "svm");
+
+    private static String processor(Path directory, int model, String microcode, String flags) throws IOException {
+        String cpuinfo = "processor\t: 0\nvendor_id\t: AuthenticAMD\ncpu family\t: 25\nmodel\t\t: " + model
+                + "\nstepping\t: 1\nmicrocode\t: " + microcode + "\nflags\t\t: " + flags + "\n\nprocessor\t: 1\n";
+        return Processor.describe(Files.writeString(directory.resolve("cpuinfo"), cpuinfo), NAMES);
+    }
+
+    /** Why a host that no longer lists one feature refuses a guest that started under qemu 10.0 with all of them. */
+    private static String afterUpgrade(String source, String destination, long qemu, String unlisted) {
+        Optional<Place> before = Optional.of(new CpuFeatures(NAMES, NAMES, NAMES, 10_000_000, source).asPlace());
+        Part guest = new Part(
+                GUEST.need(),
+                GUEST.use(),
+                CpuFeatures.sight(Part.of(GUEST.need(), GUEST.use()), before).ids());
+        Set<String> listed = new HashSet<>(NAMES);
+        listed.remove(unlisted);
+        Part.Sight sight = CpuFeatures.sight(
+                guest, Optional.of(new CpuFeatures(listed, listed, NAMES, qemu, destination).asPlace()));
+        assertThat(guest.flawIn(sight).isEmpty()).isEqualTo(sight.why().isEmpty());
+        return sight.why();
+    }
+
+    @Test
+    void aNewerQemuTakesTheGuestsOfAnIdenticalProcessor(@TempDir Path directory) throws IOException {
+        String old = processor(directory, 1, "0xa001", "avx2 rtm sse4_1 svm");
+        String patched = processor(directory, 1, "0xa002", "avx2 rtm sse4_1 svm srso_user_kernel_no");
+
+        assertThat(afterUpgrade(old, old, 10_001_000, "arch-capabilities")).isEmpty();
+        assertThat(afterUpgrade(old, patched, 10_001_000, "arch-capabilities")).isEmpty();
+        assertThat(afterUpgrade(old, patched, 10_001_000, "rtm")).isEmpty();
+    }
+
+    @Test
+    void aFeatureStillCountsIfSomethingOtherThanANewerQemuMayHaveRemovedIt(@TempDir Path directory) throws IOException {
+        String old = processor(directory, 1, "0xa001", "avx2 rtm sse4_1 svm");
+
+        assertThat(afterUpgrade(old, old, 10_000_000, "avx2")).contains("feature avx2");
+        assertThat(afterUpgrade(old, old, 10_001_000, "svm")).contains("feature svm");
+        assertThat(afterUpgrade("", "", 10_001_000, "avx2")).contains("feature avx2");
+        for (String other : List.of(
+                processor(directory, 17, "0xa001", "avx2 rtm sse4_1 svm"),
+                processor(directory, 1, "0xa000", "avx2 rtm sse4_1 svm"),
+                processor(directory, 1, "0xa002", "avx2 rtm svm"),
+                "")) {
+            assertThat(afterUpgrade(old, other, 10_001_000, "sse4.1")).as(other).contains("feature sse4.1");
+        }
+    }
+
     @Test
     void aHostThatCannotTellRefusesTheMigrationButNoRestart() {
         assertThat(objection(Set.of(), KNOWN)).contains("no CPU features");
@@ -103,7 +154,8 @@ class CpuFeaturesTest {
                 Optional<Place> here = Optional.ofNullable(places.get(part.need()));
                 Part published = new Part(
                         part.need(), part.use(), CpuFeatures.sight(part, here).ids());
-                assertThat(published.ids()).hasSize(1);
+                assertThat(GuestCpu.Origin.of(published).qemu()).isGreaterThan(6_000_000);
+                assertThat(GuestCpu.Origin.of(published).processor()).contains(" sse2", " sse4.1");
                 assertThat(published.flawIn(CpuFeatures.sight(published, here)))
                         .as("an identical host")
                         .isEmpty();
