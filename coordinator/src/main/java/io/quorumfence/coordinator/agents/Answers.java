@@ -204,7 +204,7 @@ final class Answers {
         return oneLine(requireNonNullElse(problem.detail(), "HTTP " + code));
     }
 
-    private static String problemText(HttpResponse<Buffer> response) {
+    static String problemText(HttpResponse<Buffer> response) {
         try {
             var problem = read(response, AgentResponses.Problem.class);
             return " " + problem.code() + ": " + oneLine(requireNonNullElse(problem.detail(), ""));

@@ -383,7 +383,7 @@ public final class HttpAgentCalls implements AgentCalls {
         return send(agent, HttpMethod.POST, uri, timeoutMs, body)
                 .compose(response -> response.statusCode() == 200
                         ? Future.succeededFuture(response.body().getBytes())
-                        : Future.failedFuture("HTTP " + response.statusCode()));
+                        : Future.failedFuture("HTTP " + response.statusCode() + Answers.problemText(response)));
     }
 
     /** Ends all calls. */

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has one agent per cell deliver alerts about two writers and VMs down under CloudStack. Runs on the gate's loop. */
+/**
+ * Has one agent per cell deliver alerts about two writers, failing jobs and VMs down under CloudStack. Runs on the
+ * gate's loop.
+ */
 final class AlertRelay {
     private static final Logger LOG = LoggerFactory.getLogger(AlertRelay.class);
     private static final long PERIOD_MS = 1_000;
@@ -67,7 +70,9 @@ final class AlertRelay {
     private void relay(CellId cell, CellPicture picture) {
         RecoveryCalls.Alerts body = new RecoveryCalls.Alerts(Stream.concat(
                         picture.status().alerts().stream()
-                                .filter(alert -> AlertCode.TWO_WRITERS.is(alert.code()))
+                                .filter(alert -> AlertCode.TWO_WRITERS.is(alert.code())
+                                        || (AlertCode.JOB_FAILING.is(alert.code())
+                                                && alert.raisedBy().isEmpty()))
                                 .map(alert -> new RecoveryCalls.Notice(
                                         alert.code(), Phrases.joined(alert.text(), alert.nextStep()))),
                         downInCloud(picture).stream())

@@ -197,6 +197,7 @@ public final class Coordinator implements AutoCloseable {
                     others::of,
                     cell -> clouds.containsKey(cell) ? clouds.get(cell).outlooks() : List.of());
             clouds.forEach((cell, cloud) -> pictures.takeRisksFrom(cell, cloud::risks));
+            clouds.forEach((cell, cloud) -> pictures.include(cell, cloud::alerts));
             new AlertRelay(gate, calls, pictures).start(vertx);
             notifications.values().forEach(loop -> loop.start(pictures, peers));
             FailoverMetrics.bind(registry, gate, pictures::risks, others::of);

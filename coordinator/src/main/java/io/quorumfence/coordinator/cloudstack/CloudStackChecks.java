@@ -7,8 +7,10 @@ import io.quorumfence.coordinator.core.cloudstack.CloudHost.Guests;
 import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
 import io.quorumfence.coordinator.core.cloudstack.HostMapping;
+import io.quorumfence.coordinator.core.recovery.JobWatch;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.Phrases;
@@ -82,6 +84,7 @@ public final class CloudStackChecks {
     private final ManagementApi api;
     private final RuleReader rules;
     private final LossForecasts forecasts;
+    private final CloudStackLoop loop;
     private @Nullable Future<List<Finding>> running;
 
     /** One result, in the doctor's form. The level is OK, NOTE, WARN or FAIL. */
@@ -92,8 +95,10 @@ public final class CloudStackChecks {
             GateLoop gate,
             CloudStackPlanner planner,
             BiPredicate<HostId, String> isNamed,
-            ManagementApi api) {
+            ManagementApi api,
+            CloudStackLoop loop) {
         this.cell = cell;
+        this.loop = loop;
         this.gate = gate;
         this.planner = planner;
         this.isNamed = isNamed;
@@ -110,6 +115,12 @@ public final class CloudStackChecks {
     void tick() {
         forecasts.tick(
                 () -> outlooks().stream().anyMatch(vm -> vm.phase() == CloudOutlook.Phase.RESTARTING), gate.nowNs());
+    }
+
+    /** At most one alert, because all jobs depend on the same server. */
+    public List<Alert> alerts() {
+        return loop.overdue().or(() -> forecasts.overdue(gate.nowNs())).map(JobWatch::alert).stream()
+                .toList();
     }
 
     /** The running VMs that CloudStack would not restart, by the last reading. */

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.cloudstack;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand;
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
@@ -11,6 +12,7 @@ import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
 import io.quorumfence.coordinator.core.cloudstack.CloudVm;
 import io.quorumfence.coordinator.core.cloudstack.VmKind;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.VmId;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -42,7 +44,8 @@ public final class CloudStackLoop {
     /** The last outcome of each call about a VM that keeps failing. */
     private final Map<Call, String> failing = new HashMap<>();
 
-    private String trouble = "";
+    private final RecurringJob planning = new RecurringJob("plan its calls to CloudStack");
+    private final RecurringJob reading = new RecurringJob("read CloudStack's hosts");
     private long rulesDueNs = Long.MIN_VALUE;
 
     /** The coordinator around the loop. No method blocks. */
@@ -70,7 +73,17 @@ public final class CloudStackLoop {
         comments = new CommentQueue(calls);
     }
 
+    /** What {@link RecurringJob#overdue} says of the loop's jobs. A failing planner also stops the readings. */
+    public Optional<String> overdue() {
+        return planning.overdue(around.nowNs()).or(() -> reading.overdue(around.nowNs()));
+    }
+
     public void tick() {
+        reading.due(around.nowNs());
+        planning.run(this::plan, around.nowNs());
+    }
+
+    private void plan() {
         if (around.nowNs() >= rulesDueNs) {
             rulesDueNs = around.nowNs() + RULES_KEPT_NS;
             calls.rules().forget();
@@ -107,13 +120,17 @@ public final class CloudStackLoop {
         calls.hosts(planner.gone(around.gate(), around.nowNs()))
                 .compose(hosts -> readHooks().map(hosts))
                 .onComplete(read -> {
-                    String before = trouble;
-                    trouble = read.failed() ? String.valueOf(read.cause().getMessage()) : "";
-                    if (before.isEmpty() != trouble.isEmpty()) {
-                        around.troubled(trouble);
+                    if (reading.error().isPresent() != read.failed()) {
+                        around.troubled(read.failed() ? Causes.of(read.cause()) : "");
                     }
-                    planner.hostsRead(read.result(), around.gate(), around.nowNs())
+                    Runnable take = () -> planner.hostsRead(read.result(), around.gate(), around.nowNs())
                             .forEach(this::carryOut);
+                    if (read.failed()) {
+                        reading.failed(Causes.of(read.cause()), around.nowNs());
+                        take.run();
+                    } else {
+                        reading.run(take, around.nowNs());
+                    }
                 });
     }
 
@@ -150,8 +167,8 @@ public final class CloudStackLoop {
         }
     }
 
-    private void handOver(VmId vm, Future<Optional<CloudVm>> reading) {
-        reading.compose(found -> readHooks().map(found)).onComplete(read -> {
+    private void handOver(VmId vm, Future<Optional<CloudVm>> answer) {
+        answer.compose(found -> readHooks().map(found)).onComplete(read -> {
             List<CloudCommand> commands = read.failed()
                     ? planner.vmUnread(vm, String.valueOf(read.cause().getMessage()), around.nowNs())
                     : planner.vmRead(vm, read.result().orElse(null), around.gate(), around.nowNs());

@@ -41,7 +41,8 @@ public final class CloudStackLoops {
             CloudStackPlanner planner = new CloudStackPlanner(cell, settings.dryRun(), isNamed);
             ManagementLink link = new HttpManagementLink(vertx, settings);
             CloudStackLoop loop = new CloudStackLoop(planner, link, new InCoordinator(cell, gate, history));
-            CloudStackChecks checked = new CloudStackChecks(cell, gate, planner, isNamed, new ManagementApi(link));
+            CloudStackChecks checked =
+                    new CloudStackChecks(cell, gate, planner, isNamed, new ManagementApi(link), loop);
             checks.put(cell, checked);
             AtomicBoolean isReady = new AtomicBoolean();
             vertx.setPeriodic(CloudStackLoop.TICK_MS, id -> {

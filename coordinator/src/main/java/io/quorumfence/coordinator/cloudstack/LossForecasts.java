@@ -3,17 +3,20 @@ package io.quorumfence.coordinator.cloudstack;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.core.cloudstack.CloudForecast;
 import io.quorumfence.coordinator.core.cloudstack.CloudForecast.Restart;
 import io.quorumfence.coordinator.core.cloudstack.HostMapping;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.VmId;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -32,6 +35,11 @@ final class LossForecasts {
     private final CapacityReader reader;
     private final Supplier<Set<HostId>> hosts;
     private final BiPredicate<HostId, String> isNamed;
+
+    /** Each request has its own time limit, and a large cell needs many, so only failures count. It takes two. */
+    private final RecurringJob job =
+            new RecurringJob("read CloudStack's capacity", PERIOD_NS + SECONDS.toNanos(LIMIT_SECONDS));
+
     private Map<HostId, List<Restart>> latest = Map.of();
     private @Nullable Future<Map<HostId, List<Restart>>> reading;
     private long dueNs = Long.MIN_VALUE;
@@ -76,7 +84,14 @@ final class LossForecasts {
         if (reading == null || reading.isComplete()) {
             reader.calls().rules().forget();
             reading = reader.forecast(listed -> new HostMapping(hosts.get(), isNamed, listed))
-                    .map(this::keep);
+                    .map(this::keep)
+                    .andThen(read -> {
+                        if (read.failed()) {
+                            job.failed(Causes.of(read.cause()), idleNs);
+                        } else {
+                            job.rest();
+                        }
+                    });
         }
         return reading;
     }
@@ -86,6 +101,10 @@ final class LossForecasts {
         hosts.get().forEach(host -> forecast.without(host).ifPresent(vms -> byHost.put(host, vms)));
         latest = byHost;
         return byHost;
+    }
+
+    Optional<String> overdue(long nowNs) {
+        return job.overdue(nowNs);
     }
 
     /** By the last reading that succeeded. It looks only one failure ahead. */

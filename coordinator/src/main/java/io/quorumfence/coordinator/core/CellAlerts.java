@@ -74,7 +74,10 @@ public final class CellAlerts {
 
     /** An agent raises these for a coordinator. They concern VMs, not that agent's host. */
     private static boolean isRelayed(String code) {
-        return repeatsRecovery(code) || AlertCode.START_ORDER_TIMEOUT.is(code) || AlertCode.TWO_WRITERS.is(code);
+        return repeatsRecovery(code)
+                || AlertCode.START_ORDER_TIMEOUT.is(code)
+                || AlertCode.TWO_WRITERS.is(code)
+                || AlertCode.JOB_FAILING.is(code);
     }
 
     /** Whether the alert only repeats the {@link HostState} of a host. */
@@ -135,6 +138,9 @@ public final class CellAlerts {
             }
             // An older agent names no subject.
             HostId host = alert.host() == null && !isRelayed(alert.code()) ? status.host() : alert.host();
+            if (status.record() == null && host != null && !host.equals(status.host())) {
+                continue; // Without the record, it does not know which peers should be up.
+            }
             // Peers word the same finding about a host differently. A host's own alerts differ by their texts.
             String ownText = status.host().equals(host) && !AlertCode.NETWORK_LOST.is(alert.code()) ? alert.text() : "";
             found.merge(

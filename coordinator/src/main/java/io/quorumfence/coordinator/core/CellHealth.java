@@ -43,7 +43,9 @@ public record CellHealth(Level level, List<String> problems) {
         problems.addAll(ofVms);
         alerts.stream().filter(alert -> alert.host() != null).forEach(alert -> problems.add(line(alert)));
         boolean isCritical = CellAlerts.critical(view).isPresent()
-                || alerts.stream().anyMatch(alert -> AlertCode.TWO_WRITERS.is(alert.code()));
+                || alerts.stream().anyMatch(alert -> AlertCode.TWO_WRITERS.is(alert.code()))
+                || (view.isStorageStalled()
+                        && alerts.stream().anyMatch(alert -> AlertCode.STORAGE_MAJORITY_LOST.is(alert.code())));
         return new CellHealth(
                 isCritical ? Level.CRITICAL : problems.isEmpty() ? Level.HEALTHY : Level.DEGRADED, problems);
     }

@@ -48,7 +48,10 @@ public record HostAssessment(
 
     static HostAssessment of(HostId host, CellView view) {
         Optional<RecordView> record = view.record();
-        List<Sight> sights = view.sightsOf(host);
+        // An agent that has not read the record takes each peer for one that has never joined.
+        List<Sight> sights = view.sightsOf(host).stream()
+                .filter(sight -> sight.answer().status().record() != null)
+                .toList();
         Optional<ClaimView> proof = record.flatMap(known -> known.provenOnNewestLife(host));
         boolean isGone = record.flatMap(known -> known.host(host))
                 .filter(RecordView.RecordHost::gone)

@@ -111,7 +111,13 @@ public final class HostSentences {
                         : "Check that its agent runs and that the coordinator reaches its HTTPS port.";
             case CUT_OFF, LEASE_LOST -> "Check its paths to the quorum storages and to the other hosts.";
             case SUSPECTED, FENCING -> whileUnfenced(host);
-            case FENCED, SHUT_DOWN -> "Boot " + id + " when it is ready. It rejoins by itself.";
+            case FENCED, SHUT_DOWN ->
+                host.answers()
+                                && host.own()
+                                        .filter(own -> own.phase().isArriving())
+                                        .isPresent()
+                        ? "Its agent runs again. It rejoins by itself once it can use the quorum storages."
+                        : "Boot " + id + " when it is ready. It rejoins by itself.";
             case EXPECTED -> "Start its agent.";
             case LEAVING -> "Move its VMs away with qf host drain " + id + ".";
         };

@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.core.Evidence;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
 import io.quorumfence.coordinator.core.VmRefs;
+import io.quorumfence.coordinator.core.condition.AlertGroups;
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.condition.IncidentChange;
@@ -149,9 +150,14 @@ public final class CellChanges {
                 now.put(key, alert);
             }
         });
-        CellAlerts.raised(view, VmRefs.listed(view.state())).stream()
+        List<Alert> raised = CellAlerts.raised(view, VmRefs.listed(view.state())).stream()
                 .filter(alert -> !CellConditions.isFolded(alert, picture.status()))
-                .forEach(alert -> now.put(List.of(alert.code(), String.valueOf(alert.host()), alert.vms()), alert));
+                .toList();
+        for (Alert alert : AlertGroups.ofVms(raised)) {
+            // A group that grows is not a new alert.
+            List<?> vms = alert.vms().size() > AlertGroups.SINGLES_MAX ? List.of() : alert.vms();
+            now.put(List.of(alert.code(), String.valueOf(alert.host()), vms), alert);
+        }
         now.forEach((key, alert) -> {
             if (!alerts.containsKey(key)) {
                 events.add(event("alert", alert, alert.line() + " [" + alert.code() + "]"));

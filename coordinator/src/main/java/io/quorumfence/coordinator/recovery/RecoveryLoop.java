@@ -72,7 +72,10 @@ public final class RecoveryLoop implements GateListener {
     private final Planner planner;
     private final RecoveryMetrics metrics;
     private final Map<HostId, Long> limitDueNs = new HashMap<>();
-    private final Set<HostId> silent = new HashSet<>();
+
+    /** The hosts and paths whose latest call has failed. */
+    private final Set<List<?>> failing = new HashSet<>();
+
     private List<VmOutlook> outlooks = List.of();
     private Risks risks = Risks.NONE;
     private Map<VmId, String> logged = Map.of();
@@ -282,33 +285,45 @@ public final class RecoveryLoop implements GateListener {
                         RecoveryCalls.POLL,
                         new RecoveryCalls.Poll(cursor, planner.alertsFor(host)),
                         RecoveryCalls.Report.class)
+                .map(report -> gate.isStopped() ? report : take(host, cursor, report))
                 .onComplete(report -> {
                     if (gate.isStopped()) {
                         return;
                     }
-                    logPoll(host, report.cause());
                     if (report.failed()) {
+                        planner.jobs().unreported(host, Causes.of(report.cause()), gate.nowNs());
                         vertx.setTimer(TICK_MS, id -> poll(host, cursor));
-                        return;
+                    } else {
+                        RecoveryCalls.Feed feed = report.result().feed();
+                        vertx.setTimer(feed.changes().isPartial() ? 1 : POLL_PAUSE_MS, id -> poll(host, feed.next()));
                     }
-                    long before = planner.catalog().sequence();
-                    planner.reported(host, report.result(), gate.nowNs());
-                    tellMemoryLimit(host, cursor, report.result());
-                    if (planner.catalog().sequence() != before
-                            || !planner.intents().areClosed()) {
-                        stepSoon();
-                    }
-                    vertx.setTimer(
-                            report.result().feed().changes().isPartial() ? 1 : POLL_PAUSE_MS,
-                            id -> poll(host, report.result().feed().next()));
                 });
     }
 
-    private void logPoll(HostId host, @Nullable Throwable failure) {
-        if (failure != null && silent.add(host)) {
-            LOG.warn("recovery gets no report from the agent of {}: {}", host, Causes.of(failure));
-        } else if (failure == null && silent.remove(host)) {
-            LOG.info("recovery gets reports from the agent of {} again", host);
+    /** An exception in here counts as a failed poll. */
+    private RecoveryCalls.Report take(HostId host, Cursor cursor, RecoveryCalls.Report report) {
+        long before = planner.catalog().sequence();
+        try {
+            planner.reported(host, report, gate.nowNs());
+            failing.remove(List.of(host));
+        } catch (RuntimeException bug) {
+            if (failing.add(List.of(host))) {
+                LOG.error("Recovery cannot use the report of {}.", host, bug);
+            }
+            throw bug;
+        }
+        tellMemoryLimit(host, cursor, report);
+        if (planner.catalog().sequence() != before || !planner.intents().areClosed()) {
+            stepSoon();
+        }
+        return report;
+    }
+
+    private void logCall(HostId host, String path, @Nullable Throwable failure) {
+        if (failure != null && failing.add(List.of(host, path))) {
+            LOG.warn("Recovery's call of {} on {} has failed: {}", path, host, Causes.of(failure));
+        } else if (failure == null && failing.remove(List.of(host, path))) {
+            LOG.info("Recovery's call of {} on {} works again.", path, host);
         }
     }
 
@@ -341,6 +356,10 @@ public final class RecoveryLoop implements GateListener {
     }
 
     private void step() {
+        planner.jobs().planning().run(this::plan, gate.nowNs());
+    }
+
+    private void plan() {
         Optional<CellFacts> facts = gate.state()
                 .cell(cell)
                 .flatMap(state -> CellFacts.of(CellView.of(state, gate.state().policy(), gate.nowNs())));
@@ -430,7 +449,7 @@ public final class RecoveryLoop implements GateListener {
                 .orElseGet(() -> Future.failedFuture("its agent is not configured here"))
                 .compose(answer ->
                         vertx.executeBlocking(() -> Messages.readResponse(Messages.parse(answer), type), false))
-                .onFailure(cause -> LOG.debug("recovery: {} on {} failed: {}", path, host, cause.getMessage()));
+                .andThen(result -> logCall(host, path, result.cause()));
     }
 
     private void logChanges() {

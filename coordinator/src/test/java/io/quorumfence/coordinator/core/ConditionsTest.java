@@ -25,6 +25,7 @@ import io.quorumfence.model.message.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -266,6 +267,30 @@ class ConditionsTest {
         CellPicture picture = picture();
         assertThat(picture.status().incidents()).extracting(Incident::id).containsExactly("h1-1");
         assertThat(picture.status().alerts()).isEmpty();
+    }
+
+    @Test
+    void theHangingDisksOfNinetyVmsAreOneAlert() {
+        IntStream.range(0, 90)
+                .forEach(vm -> raise(
+                        bench.h2, "vm-disk-hangs", "Disk " + vm + " hangs.", bench.h2, new VmId(new UUID(1, vm))));
+        assertThat(picture().status().alerts()).singleElement().satisfies(alert -> {
+            assertThat(alert.text()).isEqualTo("Disk 0 hangs. 89 more VMs on h2 have the same alert.");
+            assertThat(alert.vms()).hasSize(90);
+        });
+    }
+
+    @Test
+    void anAgentWithoutTheRecordSaysNothingOfItsPeers() {
+        bench.recordFrozen.add(bench.h2.id);
+        bench.h2.record = null;
+        raise(bench.h2, "network-lost", "h3 is not heard", bench.h3);
+
+        CellPicture picture = picture();
+        assertThat(picture.status().alerts()).isEmpty();
+        assertThat(picture.view().assessment(bench.h3.id).sights())
+                .extracting(CellView.Sight::observer)
+                .containsExactly(bench.h1.id);
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.ext.web.RoutingContext;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -41,6 +43,9 @@ public record ApiCall<T extends Record>(
                                 request,
                                 Problem.badRequest(String.valueOf(invalid.getMessage()))
                                         .answer());
+                    } else if (failure.getCause() instanceof IOException cause) {
+                        // The handler has said why it failed, and the caller shows that in the status.
+                        Replies.send(request, Problem.internal(Causes.of(cause)).answer());
                     } else {
                         request.fail(failure);
                     }

@@ -50,7 +50,11 @@ record Problem(int status, String code, String title, String detail, boolean ret
     }
 
     static Problem internal() {
-        return new Problem(500, ApiRefusal.INTERNAL, "the agent's log has the details", false);
+        return internal("the agent's log has the details");
+    }
+
+    static Problem internal(String detail) {
+        return new Problem(500, ApiRefusal.INTERNAL, detail, false);
     }
 
     /** For the router's own refusals. */

@@ -15,7 +15,9 @@ import io.quorumfence.quorum.Quorum;
 import io.quorumfence.wire.api.StatusMessage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -218,16 +220,16 @@ public final class Alerts {
         if (!settled) {
             return;
         }
-        List<String> silent = new ArrayList<>();
-        List<String> told = new ArrayList<>();
+        List<Lane> silent = new ArrayList<>();
+        List<Lane> told = new ArrayList<>();
         for (StorageSpec storage : s.context.config().storages()) {
             Lane lane = Objects.requireNonNull(s.lanes.get(storage.id()));
-            long silentNs = nowNs - lane.okEndNs() - lane.slowRoundNs();
+            long silentNs = lane.unusableNs(nowNs);
             if (silentNs > window) {
-                silent.add(storage.id().value());
+                silent.add(lane);
                 long warnNs = storage.care().warnAfter().map(Duration::toNanos).orElse(window);
                 if (silentNs > warnNs && !storage.care().maintenance()) {
-                    told.add(storage.id().value());
+                    told.add(lane);
                 }
             }
         }
@@ -237,13 +239,23 @@ public final class Alerts {
             alerts.add(new StandingAlert(
                     AlertCode.STORAGE_MAJORITY_LOST,
                     s.context.self(),
-                    s.context.self() + " gets no answer from " + Phrases.named("storage", silent)
+                    s.context.self() + " " + reasons(silent)
                             + " and has lost the storage majority. It cannot fence a host or issue a permit."));
         } else if (!told.isEmpty()) {
             alerts.add(new StandingAlert(
-                    AlertCode.STORAGE_LOST,
-                    s.context.self(),
-                    s.context.self() + " gets no answer from " + Phrases.named("storage", told) + "."));
+                    AlertCode.STORAGE_LOST, s.context.self(), s.context.self() + " " + reasons(told) + "."));
         }
+    }
+
+    /** Completes "the host ...". */
+    private static String reasons(List<Lane> lanes) {
+        Map<Optional<String>, List<String>> byError = new LinkedHashMap<>();
+        lanes.forEach(lane -> byError.computeIfAbsent(lane.error(), any -> new ArrayList<>())
+                .add(lane.id().value()));
+        List<String> parts = new ArrayList<>();
+        byError.forEach((error, ids) ->
+                parts.add(error.map(why -> "cannot use " + Phrases.named("storage", ids) + " (" + why + ")")
+                        .orElse("gets no answer from " + Phrases.named("storage", ids))));
+        return String.join(", ", parts);
     }
 }

@@ -15,6 +15,8 @@ import io.quorumfence.agent.vmdisk.core.MemorySight;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.PeerObservation.VmsReported;
@@ -34,6 +36,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the {@link DiskWatch} to the rest of the agent: its core, its API, its alerts and its peers. */
@@ -172,13 +175,17 @@ public final class DiskAgent {
 
     /** The alerts that stand. */
     public List<StatusMessage.Alert> alerts() {
-        return standing.stream()
+        HostId self = spec.settings().cell().host();
+        Stream<StatusMessage.Alert> ofWatch = watch.overdue().stream()
+                .map(text ->
+                        StatusMessage.Alert.of(AlertCode.JOB_FAILING.code(), self + " " + text, AlertSubject.of(self)));
+        Stream<StatusMessage.Alert> ofDisks = standing.stream()
                 .map(alert -> new StatusMessage.Alert(
                         alert.code().code(),
                         alert.text(),
                         null,
-                        spec.settings().cell().host().value(),
-                        List.of(new StatusMessage.AlertVm(alert.vm().toString(), alert.name()))))
-                .toList();
+                        self.value(),
+                        List.of(new StatusMessage.AlertVm(alert.vm().toString(), alert.name()))));
+        return Stream.concat(ofWatch, ofDisks).toList();
     }
 }

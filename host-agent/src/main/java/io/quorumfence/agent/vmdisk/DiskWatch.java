@@ -11,12 +11,15 @@ import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.DiskSettings;
 import io.quorumfence.agent.vmdisk.core.DiskSight;
 import io.quorumfence.agent.vmdisk.core.MemorySight;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.VmId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -40,6 +43,10 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
     private final LibvirtGuests guests;
     private final DiskChecks checks;
     private final WriteWatch writes;
+
+    /** Has its own monitor, because a tick that hangs holds the watch's. */
+    private final RecurringJob ticks = new RecurringJob("watch the disks of its VMs");
+
     private volatile Set<VmId> troubled = Set.of();
 
     /**
@@ -93,6 +100,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
 
     /** Returns at once. */
     public void start() {
+        note(job -> job.due(spec.nowNs().getAsLong()));
         threads.execute(guests);
         threads.execute(this::run);
     }
@@ -130,6 +138,19 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
 
     synchronized boolean givesTurn(HostId peer) {
         return core.givesTurn(peer, spec.nowNs().getAsLong());
+    }
+
+    /** What {@link RecurringJob#overdue} says of the ticks. Does not block. */
+    Optional<String> overdue() {
+        synchronized (ticks) {
+            return ticks.overdue(spec.nowNs().getAsLong());
+        }
+    }
+
+    private void note(Consumer<RecurringJob> outcome) {
+        synchronized (ticks) {
+            outcome.accept(ticks);
+        }
     }
 
     private void run() {
@@ -172,7 +193,9 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
                     .collect(Collectors.toUnmodifiableSet());
             commands.forEach(this::carryOut);
             outlets.alerts().accept(alerts);
+            note(job -> job.succeeded(spec.nowNs().getAsLong()));
         } catch (RuntimeException e) {
+            note(job -> job.failed(Causes.of(e), spec.nowNs().getAsLong()));
             LOG.error("The disk watch failed, and continues with its next tick.", e);
         }
     }

@@ -65,6 +65,9 @@ public final class SimCloudStack implements TestCloud.World {
     /** What the newest coordinator shows of the VMs. */
     public Supplier<List<CloudOutlook>> outlooks = List::of;
 
+    /** What it says of its jobs. */
+    public Supplier<Optional<String>> overdue = Optional::empty;
+
     private record Refusal(SimHost host, int process, VmId vm, long atMs) {}
 
     private final SimCell cell;
@@ -93,7 +96,9 @@ public final class SimCloudStack implements TestCloud.World {
         CloudStackPlanner planner = new CloudStackPlanner(
                 cell.host(0).config.cell(), dryRun, (host, name) -> host.value().equals(name));
         outlooks = () -> planner.outlooks(process.gate(), process.nowNs());
-        process.tick(new CloudStackLoop(planner, process, process));
+        CloudStackLoop loop = new CloudStackLoop(planner, process, process);
+        overdue = loop::overdue;
+        process.tick(loop);
         return () -> {
             process.isAlive = false;
             process.gate.stop();

@@ -10,14 +10,16 @@ import io.quorumfence.sim.world.SimRecoveryProcess.End;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Carries one agent process's calls to its peers' catalogs over the simulated network. */
 final class SimFeeds {
 
     private static final long LIMIT_NS = 100 * SimCell.MILLI;
+    private static final long IDLE_NS = 10_000 * SimCell.MILLI;
     private static final Call.Failure NO_ANSWER = Call.Failure.of("the peer does not answer");
 
-    private record Poll(HostCommand.FetchChanges command, End<RecoveryCalls.Feed> end) {}
+    private record Poll(HostCommand.FetchChanges command, End<RecoveryCalls.Feed> end, long sentNs) {}
 
     private final SimRecoveryProcess reader;
     private final SimRecovery recovery;
@@ -27,7 +29,7 @@ final class SimFeeds {
         this.reader = reader;
         this.recovery = recovery;
         reader.serve(HostCommand.FetchChanges.class, (command, end) -> {
-            polls.add(new Poll(command, end));
+            polls.add(new Poll(command, end, reader.host.cell.time.nowNs()));
             reader.after(0, this::follow);
         });
         reader.serve(
@@ -40,7 +42,7 @@ final class SimFeeds {
                         end));
     }
 
-    /** A long poll returns only with news, so nothing is sent while there is none. */
+    /** Nothing is sent while there is no news. An idle poll ends without a message, and less often than a real one. */
     void follow() {
         for (Poll poll : recovery.agent(reader.host).areFeedsStalled ? List.<Poll>of() : List.copyOf(polls)) {
             SimRecoveryProcess source = agent(poll.command.peer()).awake().orElse(null);
@@ -51,7 +53,24 @@ final class SimFeeds {
                     HostCommand.FetchChanges it = poll.command;
                     call(it.peer(), HostRecovery.CHANGES, it.cursor(), RecoveryCalls.Feed.class, poll.end);
                 }
+            } else if (source != null && reader.host.cell.time.nowNs() - poll.sentNs > IDLE_NS && polls.remove(poll)) {
+                endIdle(poll, source);
             }
+        }
+    }
+
+    private void endIdle(Poll poll, SimRecoveryProcess source) {
+        SimFaults faults = reader.host.cell.faults;
+        int from = reader.host.index;
+        int to = source.host.index;
+        if (IntStream.range(0, faults.planes())
+                .allMatch(plane -> faults.isCut(plane, from, to) || faults.isCut(plane, to, from))) {
+            poll.end.fails(NO_ANSWER);
+        } else {
+            RecoveryCalls.Cursor cursor = poll.command.cursor();
+            poll.end.with(new RecoveryCalls.Feed(
+                    cursor,
+                    source.core.catalog().entries().page(cursor.sequence()).changes()));
         }
     }
 

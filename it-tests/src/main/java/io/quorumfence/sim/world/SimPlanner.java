@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.coordinator.core.shutdown.CellShutdownCalls;
@@ -36,6 +37,9 @@ public final class SimPlanner {
     private static final long POLL_PAUSE_NS = 100 * SimCell.MILLI;
     private static final long POLL_LIMIT_NS = 1_200 * SimCell.MILLI;
     private static final long BATCH_NS = 25 * SimCell.MILLI;
+
+    /** As if the timer of its steps had been lost. */
+    public boolean skipsSteps;
 
     private final SimCell cell;
     private final SimRecovery recovery;
@@ -112,6 +116,11 @@ public final class SimPlanner {
     /** As {@code qf host drain}. */
     public void drain(SimHost host, String why) {
         setDrained(host, true, why, false);
+    }
+
+    /** As {@code qf plan --lose}. */
+    public List<VmOutlook> planLoss(SimHost host) {
+        return planner.planLoss(host.id, gate.facts().orElseThrow(), gate.nowNs());
     }
 
     /** The estimate of {@code qf plan --drain}. */
@@ -215,7 +224,7 @@ public final class SimPlanner {
         long sentNs = cell.time.nowNs();
         polledNs.put(host.id, sentNs);
         RecoveryCalls.Poll poll = new RecoveryCalls.Poll(cursors.getOrDefault(host.id, Cursor.START), List.of());
-        call(host.id, RecoveryCalls.POLL, poll, RecoveryCalls.Report.class, report -> {
+        Consumer<RecoveryCalls.Report> answered = report -> {
             if (isAlive && polledNs.replace(host.id, sentNs, cell.time.nowNs())) {
                 cursors.put(host.id, report.feed().next());
                 long before = planner.catalog().sequence();
@@ -225,7 +234,9 @@ public final class SimPlanner {
                 }
                 cell.time.after(POLL_PAUSE_NS, () -> poll(host));
             }
-        });
+        };
+        Consumer<String> failed = why -> planner.jobs().unreported(host.id, why, gate.nowNs());
+        recovery.agent(host).call(gate.place, RecoveryCalls.POLL, poll, RecoveryCalls.Report.class, answered, failed);
     }
 
     /** As an agent would send it that knows no direct permits. */
@@ -248,12 +259,16 @@ public final class SimPlanner {
             isStepDue = true;
             cell.time.after(BATCH_NS, () -> {
                 isStepDue = false;
-                if (isAlive) {
-                    planner.step(gate.facts(), id -> Optional.ofNullable(gate.verdict(id)), gate.nowNs())
-                            .forEach(this::carryOut);
+                if (isAlive && !skipsSteps) {
+                    planner.jobs().planning().run(this::step, gate.nowNs());
                 }
             });
         }
+    }
+
+    private void step() {
+        planner.step(gate.facts(), id -> Optional.ofNullable(gate.verdict(id)), gate.nowNs())
+                .forEach(this::carryOut);
     }
 
     private void carryOut(RecoveryCommand command) {

@@ -16,6 +16,7 @@ final class SimRecoveryAgent {
 
     final SimHost host;
     final Map<VmId, SimMigrations.Note> migrationNotes = new TreeMap<>();
+    final SimJobs jobs = new SimJobs();
     boolean areFeedsStalled;
     /** The catalog's files on the host's disk, by name. */
     final Map<String, Record> files = new TreeMap<>();
@@ -82,14 +83,28 @@ final class SimRecoveryAgent {
 
     /** A call from a peer or a coordinator. It is lost if the agent does not answer at once. */
     <T extends Record> void call(int from, String path, Record request, Class<T> type, Consumer<T> answered) {
+        call(from, path, request, type, answered, why -> {
+            throw new IllegalStateException(why);
+        });
+    }
+
+    <T extends Record> void call(
+            int from, String path, Record request, Class<T> type, Consumer<T> answered, Consumer<String> failed) {
         SimNetwork network = host.cell.network;
         network.call(
                 from,
                 host.index,
-                () -> call(
-                        path,
-                        request,
-                        answer -> network.answer(host.index, from, () -> answered.accept(type.cast(answer)))));
+                () -> call(path, request, new HostInput.Caller<>() {
+                    @Override
+                    public void answer(Record answer) {
+                        network.answer(host.index, from, () -> answered.accept(type.cast(answer)));
+                    }
+
+                    @Override
+                    public void fail(String why) {
+                        failed.accept(why);
+                    }
+                }));
     }
 
     /** Whether the other host is off, and {@code qf status} on this one says that it is suspected. */

@@ -40,6 +40,7 @@ final class SimRecoveryProcess {
     final SimHypervisor hypervisor;
     final SimFeeds feeds;
     private final Map<Class<?>, Consumer<Call<?>>> adapters = new IdentityHashMap<>();
+    private final SimJobs jobs;
     private final Deque<HostInput> inbox = new ArrayDeque<>();
     private boolean isStepping;
     private long wakeNs = Long.MAX_VALUE;
@@ -47,6 +48,7 @@ final class SimRecoveryProcess {
     SimRecoveryProcess(SimHost host, SimRecovery recovery) {
         this.host = host;
         number = host.agent.process();
+        jobs = SimJobs.of(recovery, host);
         List<HostId> peers =
                 host.config.hosts().stream().filter(id -> !id.equals(host.id)).toList();
         core = new RecoveryCore(host.id, host.bootId, peers);
@@ -123,9 +125,10 @@ final class SimRecoveryProcess {
         while (!inbox.isEmpty() && host.agent.isUp() && host.agent.process() == number) {
             steppedNs = host.nowNs();
             steps.step(inbox.remove(), this::view, steppedNs)
-                    .forEach(call -> Objects.requireNonNull(
-                                    adapters.get(call.command().getClass()))
-                            .accept(call));
+                    .forEach(call -> jobs.carryOut(
+                            call,
+                            Objects.requireNonNull(adapters.get(call.command().getClass())),
+                            this::tell));
         }
         long dueNs = steppedNs + steps.idleNs();
         if (dueNs < wakeNs && steps.idleNs() < TimeUnit.DAYS.toNanos(1)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.coordinator.view.Health;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.model.SelfFenceAction;
@@ -86,6 +87,21 @@ class StorageStallTest {
         cell.run(10_000);
         assertThat(reports.status().incidents()).hasSize(1);
         assertThat(reports.status().alerts()).anyMatch(alert -> AlertCode.STORAGE_MAJORITY_LOST.is(alert.code()));
+    }
+
+    @Test
+    void aStallOfAllStorageIsOneCriticalAlert() {
+        stall(1);
+        cell.stage.hangStorages(1, 1);
+        cell.run(60_000);
+
+        assertThat(reports.status().verdict()).isEqualTo(Health.CRITICAL);
+        assertThat(reports.status().alerts()).singleElement().satisfies(alert -> {
+            assertThat(alert.code()).isEqualTo(AlertCode.STORAGE_MAJORITY_LOST.code());
+            assertThat(alert.text()).startsWith("No host reaches").containsOnlyOnce("gets no answer");
+            assertThat(alert.raisedBy()).containsExactly("h1", "h2", "h3");
+        });
+        assertThat(reports.history).anyMatch(event -> event.text().contains("[storage-majority-lost]"));
     }
 
     @Test

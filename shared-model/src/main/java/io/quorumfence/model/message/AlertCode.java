@@ -96,6 +96,10 @@ public enum AlertCode implements Message {
             "host-suspected",
             "The host sends no heartbeat on any storage or network.",
             "If it is running, restore its network or storage. Do not start its VMs by hand."),
+    JOB_FAILING(
+            "job-failing",
+            "A recurring job that a failover needs fails or hangs.",
+            "Remove the cause that the alert names. If it is unclear, read the log of that agent or coordinator."),
     JOIN_WAITS(
             "join-waits",
             "A new host cannot join until all other hosts know that it was added.",
@@ -191,7 +195,7 @@ public enum AlertCode implements Message {
     RECOVERY_NO_CATALOG(
             "recovery-no-catalog",
             "The coordinator gets no VM catalog from the agents, so it restarts no VM.",
-            "Read the coordinator's log, which gives the reason for each agent."),
+            "Remove the cause that the alert names. The coordinator's log gives it for each agent."),
     RELEASE_AWAITED(
             "release-awaited",
             "The host was fenced and starts no VM until an operator releases it.",
@@ -215,11 +219,11 @@ public enum AlertCode implements Message {
     STORAGE_LOST(
             "storage-lost",
             "A quorum storage does not answer. The cell still works.",
-            "Repair the storage or the path to it. qf host show HOST gives the reason."),
+            "Remove the cause that the alert names, or repair the storage or the path to it."),
     STORAGE_MAJORITY_LOST(
             "storage-majority-lost",
             "Most quorum storages do not answer, so no host can be fenced and no permit issued.",
-            "Bring the storages back. Do not reinitialise them."),
+            "Remove the cause that the alert names, or bring the storages back. Do not reinitialise them."),
     STORAGE_NEEDS_HOST(
             "storage-needs-host",
             "Ceph, DRBD or etcd runs on the hosts, and would stop if one of them failed or rebooted.",

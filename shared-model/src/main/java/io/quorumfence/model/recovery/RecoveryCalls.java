@@ -71,13 +71,24 @@ public final class RecoveryCalls {
      * @param capabilities see {@link Capability}; ask {@link #supported} instead
      * @param stops null from an older agent
      * @param intents those that have changed since the cursor; null from an older agent, and before the last page
+     * @param overdue null from an older agent
      */
     public record Report(
             Feed feed,
             Capacity capacity,
             @Nullable List<String> capabilities,
             StopCalls.@Nullable Progress stops,
-            IntentBook.@Nullable Shared intents) {
+            IntentBook.@Nullable Shared intents,
+            @Nullable List<OverdueJob> overdue) {
+        public Report(
+                Feed feed,
+                Capacity capacity,
+                @Nullable List<String> capabilities,
+                StopCalls.@Nullable Progress stops,
+                IntentBook.@Nullable Shared intents) {
+            this(feed, capacity, capabilities, stops, intents, null);
+        }
+
         public Report(
                 Feed feed, Capacity capacity, @Nullable List<String> capabilities, StopCalls.@Nullable Progress stops) {
             this(feed, capacity, capabilities, stops, null);
@@ -106,6 +117,15 @@ public final class RecoveryCalls {
             return (survey.obstacles() == null ? Release.V0_3 : Release.V0_4).capabilities();
         }
     }
+
+    /**
+     * A recurring job of the agent that has no recent success.
+     *
+     * @param text completes "the host ..."
+     * @param peer the other host that the job needs, if any
+     * @param related the code of an alert that has the same cause if it stands for the host
+     */
+    public record OverdueJob(String text, @Nullable HostId peer, String related) {}
 
     /**
      * What a host can take.

@@ -43,7 +43,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -109,12 +108,12 @@ public final class CellConditions {
         });
     }
 
-    /** Whether the picture leaves out an agent's alert, because an incident explains it. */
+    /** Whether the picture leaves out an agent's alert, because an incident or a stall explains it. */
     public static boolean isFolded(Alert alert, CellStatus status) {
         return StorageStall.mayExplain(alert)
                 && status.alerts().stream()
-                        .noneMatch(shown ->
-                                shown.code().equals(alert.code()) && Objects.equals(shown.host(), alert.host()));
+                        .noneMatch(shown -> shown.code().equals(alert.code())
+                                && (shown.host() == null || shown.host().equals(alert.host())));
     }
 
     /** Whether the VM's process runs while one of its disks fails, is full or hangs. */
@@ -182,16 +181,17 @@ public final class CellConditions {
                 raised.stream().filter(isShown).toList());
         raised.addAll(planned.overdue(view, tracker.all(), catalog, nowMs));
         recovery.flatMap(PlannedVms::ruleAlert).ifPresent(raised::add);
-        recovery.flatMap(PlannedVms::catalogAlert).ifPresent(raised::add);
+        recovery.ifPresent(planner -> planner.jobs().addAlerts(raised, view.nowNs()));
         stall.next(view, tracker.all(), raised, nowMs);
-        List<Alert> alerts = stall.without(raised).stream().filter(isShown).toList();
+        List<Alert> causes = AlertGroups.of(view, stall.without(raised));
+        List<Alert> alerts = causes.stream().filter(isShown).toList();
         Map<HostId, HostCondition> hosts = hosts(view, recovery, vms.values(), alerts);
         boolean restarts = recovery.filter(VmConditions::restarts).isPresent();
         List<Incident> incidents = tracker.all().stream()
                 .map(one -> Headlines.incident(one, view, vms, restarts, nowMs))
                 .toList();
         List<VmCondition> all = List.copyOf(vms.values());
-        CellHealth health = CellHealth.of(view, stall.without(raised), needingOperator(all));
+        CellHealth health = CellHealth.of(view, causes, needingOperator(all));
         Optional<String> shutdown = recovery.flatMap(planner -> Headlines.ofCellShutdown(planner, view));
         CellStatus status = new CellStatus(
                 view.state().cell().value(),
@@ -238,6 +238,7 @@ public final class CellConditions {
         // An agent only repeats what a coordinator has found, and goes on for some seconds after the end.
         CellAlerts.of(view, outlook, names).stream()
                 .filter(alert -> !AlertCode.TWO_WRITERS.is(alert.code()))
+                .filter(alert -> !AlertCode.JOB_FAILING.is(alert.code()) || alert.host() != null)
                 .forEach(raised::add);
         coordinators.alert(outlook).ifPresent(raised::add);
         included.forEach(source -> raised.addAll(source.get()));

@@ -50,14 +50,6 @@ public final class PlannedVms {
                 .map(text -> new Alert(code.code(), text, code.remedy(), null, List.of(), List.of()));
     }
 
-    static Optional<Alert> catalogAlert(Planner planner) {
-        AlertCode code = AlertCode.RECOVERY_NO_CATALOG;
-        String text = "This coordinator gets no VM catalog from the agents, and restarts no VM.";
-        return planner.lacksCatalog()
-                ? Optional.of(new Alert(code.code(), text, code.remedy(), null, List.of(), List.of()))
-                : Optional.empty();
-    }
-
     public static List<PlannedVm> of(List<VmOutlook> outlooks, Catalog catalog) {
         return outlooks.stream()
                 .map(vm -> catalog.vm(vm.vm())

@@ -128,7 +128,9 @@ final class AlertDrafts {
         Severity severity = AlertCode.of(code).map(AlertCode::severity).orElse(Severity.WARNING);
         Topic topic = new Topic(code, "", severity.word());
         List<String> hosts = alerts.stream()
-                .flatMap(alert -> Stream.ofNullable(alert.host()))
+                .flatMap(alert -> AlertCode.STORAGE_MAJORITY_LOST.is(code) && alert.host() == null
+                        ? alert.raisedBy().stream()
+                        : Stream.ofNullable(alert.host()))
                 .sorted()
                 .toList();
         List<String> vms = alerts.stream()

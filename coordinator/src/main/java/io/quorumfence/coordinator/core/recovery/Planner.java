@@ -40,6 +40,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -54,7 +55,6 @@ import java.util.stream.Stream;
  */
 public final class Planner {
     private static final long CATALOG_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
-    private static final long BLIND_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long FORGET_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final RecoverySettings settings;
@@ -76,6 +76,8 @@ public final class Planner {
     private final RuleBreaches breaches = new RuleBreaches();
     private final RecentEventLog log = new RecentEventLog();
     private final Confirmations confirmations = new Confirmations();
+    private final CatalogLags lags = new CatalogLags(catalog, confirmations);
+    private final JobWatch jobs = new JobWatch();
     private final RecoveryAlerts summary = new RecoveryAlerts();
     private final Map<HostId, HostFindings> reports = new TreeMap<>();
     private final Map<HostId, Long> unheardSinceNs = new HashMap<>();
@@ -89,8 +91,6 @@ public final class Planner {
     private RecentEvents recent = RecentEvents.NONE;
     private Inputs.Stamp rested = Inputs.Stamp.NONE;
     private boolean isCurrent;
-    private boolean lacksCatalog;
-    private long blindSinceNs = Long.MAX_VALUE;
     private long steppedNs;
     private long forgetNs = Long.MIN_VALUE;
 
@@ -115,12 +115,14 @@ public final class Planner {
             confirmations.restarted(host, catalog.latestChanges());
             reports.remove(host);
         }
+        confirmations.note(host, report.feed().changes());
         // Until its last page, an agent's catalog may yet say that a VM was stopped.
         if (reports.containsKey(host) || !report.feed().changes().isPartial()) {
-            reports.put(host, new HostFindings(host, report, nowNs));
+            Map<HostId, Long> stuckAt = lags.stuckAt(
+                    host, processes.keySet(), reports.keySet(), recent.busy().contains(host), nowNs);
+            reports.put(host, new HostFindings(host, report, jobs.fault(host), stuckAt, nowNs));
             readWhole.add(host);
         }
-        confirmations.note(host, report.feed().changes());
         intents.reported(host, report, nowNs);
         report.feed().changes().drains().stream()
                 .filter(drain -> drain.host().equals(host))
@@ -128,6 +130,7 @@ public final class Planner {
         if (reports.containsKey(host) || !readWhole.contains(host)) {
             unheardSinceNs.remove(host);
         }
+        jobs.reported(host, Objects.requireNonNullElse(report.overdue(), List.of()), nowNs);
     }
 
     /**
@@ -174,8 +177,7 @@ public final class Planner {
         reports.entrySet()
                 .removeIf(host -> host.getValue().isOld(nowNs) && !recent.busy().contains(host.getKey()));
         isCurrent = known.isPresent() && hasCatalogs(known.get(), nowNs);
-        blindSinceNs = isCurrent || known.isEmpty() ? Long.MAX_VALUE : Math.min(blindSinceNs, nowNs);
-        lacksCatalog = blindSinceNs < nowNs - CATALOG_WAIT_NS - BLIND_NS;
+        jobs.observe(known, isCurrent, recent.busy(), nowNs);
         forgetDeleted(nowNs);
         if (!isCurrent) {
             return List.of();
@@ -348,6 +350,10 @@ public final class Planner {
         return intents;
     }
 
+    public JobWatch jobs() {
+        return jobs;
+    }
+
     public Stops stops() {
         return stops;
     }
@@ -367,7 +373,7 @@ public final class Planner {
 
     /** Whether agents show the record, and no step has had their catalogs for longer than a restart explains. */
     public boolean lacksCatalog() {
-        return lacksCatalog;
+        return jobs.lacksCatalog();
     }
 
     public List<VmOutlook> outlooks() {

@@ -3,10 +3,12 @@ package io.quorumfence.agent.core.storage;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
+import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.StorageId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,12 +69,24 @@ public final class Lane {
     final Map<HostId, Sighting> sightings = new HashMap<>();
     String detail = "opening";
 
+    /** For the alerts. Unlike {@link #okEndNs}, it counts no read as a success while writes fail. */
+    final RecurringJob job;
+
+    long writeFailedNs = Timing.NEVER;
+
     Lane(StorageId id) {
+        this(id, new RecurringJob("use storage " + id));
+        job.due(Timing.NEVER);
+    }
+
+    private Lane(StorageId id, RecurringJob job) {
         this.id = id;
+        this.job = job;
     }
 
     Lane copy() {
-        Lane twin = new Lane(id);
+        Lane twin = new Lane(id, job.copy());
+        twin.writeFailedNs = writeFailedNs;
         twin.open = open;
         twin.busy = busy;
         twin.isOver = isOver;
@@ -142,6 +156,16 @@ public final class Lane {
 
     public String detail() {
         return detail;
+    }
+
+    /** For how long the storage has not served this host, beyond what a slow one needs. */
+    public long unusableNs(long nowNs) {
+        return job.waitedNs(nowNs) - slowRoundNs;
+    }
+
+    /** The last error since it served; empty if it just does not answer. */
+    public Optional<String> error() {
+        return job.error();
     }
 
     public long opStartedNs() {

@@ -184,6 +184,7 @@ public final class StorageLanes implements StorageView {
         lane.open = false;
         lane.busy = false;
         lane.detail = shut.detail();
+        lane.job.failed(shut.detail(), Timing.NEVER); // It is always due, so the time does not matter.
         // What was read before is no proof of what is there after the lane opens again.
         lane.mail = List.of();
         lane.mailUnreadable = true;
@@ -194,13 +195,21 @@ public final class StorageLanes implements StorageView {
     public void finish(Lane lane, IoResult io, long nowNs) {
         lane.busy = false;
         lane.latencyNs = nowNs - lane.opStartedNs;
+        if (lane.writes) {
+            lane.writeFailedNs = io.ok() ? Timing.NEVER : nowNs;
+        }
         if (!io.ok()) {
             lane.detail = io.detail();
+            lane.job.failed(io.detail(), nowNs);
             pause(lane, nowNs + timing.scanNs());
             return;
         }
         lane.detail = "";
         lane.okEndNs = io.endNs();
+        // A read-only or full storage still answers the reads between two writes.
+        if (nowNs - lane.writeFailedNs > timing.suspectNs()) {
+            lane.job.succeeded(io.endNs());
+        }
         if (lane.writes) {
             StorageLatency.measure(lane, timing.beatNs());
         }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -32,7 +33,19 @@ public final class AlertLedger {
     private static final Logger LOG = LoggerFactory.getLogger(AlertLedger.class);
     private static final long PERIOD_MS = 500;
 
-    record Key(String code, AlertSubject subject) {
+    /** With more alerts of one code about VMs, a storage's stall would overflow the receivers' queues. */
+    private static final int SINGLES_MAX = 4;
+
+    /** @param isRest it stands for all further alerts of that code about VMs */
+    record Key(String code, AlertSubject subject, boolean isRest) {
+        Key(String code, AlertSubject subject) {
+            this(code, subject, false);
+        }
+
+        Key rest() {
+            return new Key(code, new AlertSubject(subject.host(), List.of()), true);
+        }
+
         static Key of(Alert alert) {
             List<VmId> vms = Stream.ofNullable(alert.vms())
                     .flatMap(List::stream)
@@ -90,7 +103,8 @@ public final class AlertLedger {
         long nowNs = clockNs.getAsLong();
         return alerts.stream()
                 .map(alert -> {
-                    Entry entry = known.get(Key.of(alert));
+                    Entry entry = known.getOrDefault(
+                            Key.of(alert), known.get(Key.of(alert).rest()));
                     return alert.since(entry == null ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs - entry.sinceNs()));
                 })
                 .toList();
@@ -100,10 +114,17 @@ public final class AlertLedger {
         long nowNs = clockNs.getAsLong();
         Map<Key, String> texts = new LinkedHashMap<>();
         for (Alert alert : sources.get()) {
-            texts.merge(
-                    Key.of(alert),
-                    Objects.requireNonNullElse(alert.text(), alert.code()),
-                    (first, next) -> Phrases.ended(first) + " " + next);
+            Key key = Key.of(alert);
+            if (isOneTooMany(key, texts.keySet())) {
+                texts.put(
+                        key.rest(),
+                        "More VMs have the alert " + alert.code() + "; qf explain vm VM shows it for each.");
+            } else {
+                texts.merge(
+                        key,
+                        Objects.requireNonNullElse(alert.text(), alert.code()),
+                        (first, next) -> Phrases.ended(first) + " " + next);
+            }
         }
         // Ends come first, so that a receiver that only looks at the code is left with the alert raised.
         entries.forEach((key, entry) -> {
@@ -114,6 +135,18 @@ public final class AlertLedger {
         Map<Key, Entry> next = new LinkedHashMap<>();
         texts.forEach((key, text) -> next.put(key, updated(key, text, nowNs)));
         entries = next;
+    }
+
+    /** An alert that has been reported by itself also ends by itself. */
+    private boolean isOneTooMany(Key key, Set<Key> standing) {
+        if (key.subject().vms().size() != 1 || entries.containsKey(key) || standing.contains(key)) {
+            return false;
+        }
+        long singles = Stream.concat(entries.keySet().stream(), standing.stream())
+                .filter(other -> other.rest().equals(key.rest()))
+                .distinct()
+                .count();
+        return singles >= SINGLES_MAX || entries.containsKey(key.rest());
     }
 
     private Entry updated(Key key, String text, long nowNs) {

@@ -55,6 +55,7 @@ public final class RecoveryRunner implements Runnable {
 
     private final Map<Class<?>, Consumer<Call<?>>> adapters = new ConcurrentHashMap<>();
     private final Map<HostId, BeatMarks> heard = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Long> quietUntilNs = new ConcurrentHashMap<>();
     private final AtomicBoolean haveVmsChanged = new AtomicBoolean();
     private volatile HostRecovery.Published published;
 
@@ -78,7 +79,8 @@ public final class RecoveryRunner implements Runnable {
             threads.execute(() -> {
                 try {
                     result.complete(adapter.carryOut(command));
-                } catch (Exception | LinkageError e) {
+                } catch (Exception | LinkageError | StackOverflowError e) {
+                    log(type, e);
                     result.completeExceptionally(e);
                 }
             });
@@ -101,18 +103,28 @@ public final class RecoveryRunner implements Runnable {
             var unused = CompletableFuture.completedFuture(type.cast(call.command()))
                     .thenCompose(adapter)
                     .whenComplete((result, thrown) ->
-                            tell(thrown == null ? call.succeeded(result) : call.failed(failure(type, thrown))));
+                            tell(thrown == null ? call.succeeded(result) : call.failed(failure(thrown))));
         });
     }
 
-    private static Call.Failure failure(Class<?> command, Throwable thrown) {
+    /** Not every caller reports a failure. Most commands recur, so each kind gets one line a minute. */
+    private void log(Class<?> command, Throwable cause) {
+        long nowNs = System.nanoTime();
+        if (!(cause instanceof Hypervisor.Aborted) && nowNs - quietUntilNs.getOrDefault(command, nowNs) >= 0) {
+            quietUntilNs.put(command, nowNs + TimeUnit.MINUTES.toNanos(1));
+            LOG.atWarn()
+                    .setCause(cause instanceof IOException ? null : cause)
+                    .log("Recovery's command {} has failed: {}", command.getSimpleName(), Causes.of(cause));
+        }
+    }
+
+    private static Call.Failure failure(Throwable thrown) {
         Throwable cause = Objects.requireNonNullElse(thrown.getCause(), thrown);
-        LOG.debug("{} has failed: {}", command.getSimpleName(), Causes.of(cause));
         return new Call.Failure(
                 cause instanceof Hypervisor.NotReady
                         ? Call.Failure.Kind.NOT_READY
                         : cause instanceof Hypervisor.Aborted ? Call.Failure.Kind.ABORTED : Call.Failure.Kind.ERROR,
-                Objects.requireNonNullElse(cause.getMessage(), Causes.of(cause)));
+                Causes.of(cause));
     }
 
     public void tell(HostInput input) {

@@ -14,6 +14,7 @@ import io.quorumfence.agent.recovery.host.MemoryReading;
 import io.quorumfence.agent.recovery.host.MigrationAccess;
 import io.quorumfence.agent.recovery.host.StartCheck;
 import io.quorumfence.agent.recovery.host.UsageMeter;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.HostUsage;
 import io.quorumfence.model.recovery.MigrationReport;
@@ -35,12 +36,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps looking for the parts of the cell's VMs on this host, and reports what the host can take. */
 public final class HostSurvey {
-    private static final Logger LOG = LoggerFactory.getLogger(HostSurvey.class);
     private static final long MEASURE_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long PROBE_PER_NEED_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -100,6 +98,9 @@ public final class HostSurvey {
     /** When libvirt last answered for all needs of a kind that concerns the CPU. */
     private final Map<String, Long> cpusNs = new ConcurrentHashMap<>();
 
+    /** By the kind of need, why the latest question to libvirt has failed. */
+    private final Map<String, String> errors = new ConcurrentHashMap<>();
+
     private volatile MemoryReading memory = MemoryReading.NONE;
     private volatile List<RecoveryCalls.Obstacle> obstacles = List.of();
     private Map<String, List<String>> networks = Map.of();
@@ -122,7 +123,7 @@ public final class HostSurvey {
         guests = hypervisor.guests();
     }
 
-    /** Begins the probes that are due. The scan's thread calls it. */
+    /** Begins the probes that are due, and then fails if an earlier one has. The scan's thread calls it. */
     void renew(Scan scan, List<VmEntry> vms, Set<String> examined) throws IOException {
         memory = MemoryReading.ofHost();
         if (!vms.equals(demand.vms) || !examined.equals(demand.examined)) {
@@ -154,6 +155,11 @@ public final class HostSurvey {
             probed = needs;
             probedNs = isDue ? nowNs : probedNs;
         }
+        errors.keySet().removeIf(kind -> !kind.equals(Vitals.NETWORK) && !demand.hidden.containsKey(kind));
+        Optional<String> error = errors.values().stream().sorted().findFirst();
+        if (error.isPresent()) {
+            throw new IOException(error.get());
+        }
     }
 
     /** After an error the last answer stands, so that a missing bridge stays known. */
@@ -166,8 +172,9 @@ public final class HostSurvey {
             networks = names.isEmpty() || guests.isEmpty()
                     ? Map.of()
                     : guests.get().devices(names);
+            errors.remove(Vitals.NETWORK);
         } catch (IOException e) {
-            LOG.debug("cannot ask libvirt for the bridges of its networks: {}", e.getMessage());
+            errors.put(Vitals.NETWORK, "libvirt does not name the bridges of its networks: " + Causes.of(e));
         }
         return networks;
     }
@@ -237,8 +244,9 @@ public final class HostSurvey {
             if (areCpus && areAllDue) {
                 cpusNs.put(kind, System.nanoTime());
             }
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("cannot ask libvirt for volumes and CPU models: {}", e.getMessage());
+            errors.remove(kind);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            errors.put(kind, "libvirt cannot be asked for a " + kind.strip() + ": " + Causes.of(e));
         } finally {
             locating.remove(kind);
         }

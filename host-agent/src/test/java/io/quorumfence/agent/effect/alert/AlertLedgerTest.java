@@ -3,12 +3,16 @@ package io.quorumfence.agent.effect.alert;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.wire.api.StatusMessage.Alert;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AlertLedgerTest {
@@ -52,6 +56,26 @@ class AlertLedgerTest {
         report(on("h1", "vdb"));
         report(on("h2", "vdc"));
         assertThat(told).containsExactly("+vda. vdb", "-vda. vdb", "+vdc");
+    }
+
+    @Test
+    void theAlertsOfNinetyVmsFitIntoAReceiversQueue() {
+        Alert[] all = IntStream.range(0, 90)
+                .mapToObj(vm -> Alert.of(
+                        "vm-disk-hangs",
+                        "vm" + vm,
+                        AlertSubject.of(new HostId("h1"), List.of(new VmId(new UUID(0, vm))))))
+                .toArray(Alert[]::new);
+        for (int count = 1; count <= all.length; count++) {
+            report(Arrays.copyOf(all, count));
+        }
+        assertThat(told).hasSize(5).startsWith("+vm0", "+vm1", "+vm2", "+vm3");
+        assertThat(ledger.withAges(standing)).allMatch(alert -> !Long.valueOf(0).equals(alert.sinceMs()));
+
+        for (int over = 1; over <= all.length; over++) {
+            report(Arrays.copyOfRange(all, over, all.length));
+        }
+        assertThat(told.subList(5, told.size())).hasSize(5).allMatch(text -> text.startsWith("-"));
     }
 
     @Test

@@ -67,6 +67,7 @@ public final class LossPlans {
     /** Where the VMs of a host would go, in start order. The pass assumes that the host is lost. */
     public static List<VmOutlook> plan(Pass pass, HostId lost) {
         List<VmEntry> down = pass.inOrder(pass.facts::isDown);
+        down.forEach(entry -> pass.placer.restrict(entry.vm(), host -> pass.placer.report(host).failingJob));
         Map<VmId, HostId> destinations = pass.placer.place(down.stream()
                 .filter(entry -> pass.exclusion(entry).isEmpty())
                 .map(Demand::start)

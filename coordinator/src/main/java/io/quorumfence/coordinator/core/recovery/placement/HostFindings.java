@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core.recovery.placement;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.HostUsage;
 import io.quorumfence.model.recovery.Machine;
@@ -30,11 +31,16 @@ public final class HostFindings {
     private static final int MEMORY_STEPS = 64;
 
     public final RecoveryCalls.Capacity capacity;
+
+    /** Completes "the host ...". No plan counts on such a host, but a VM that is down may go there in the end. */
+    public final Optional<String> failingJob;
+
     final HostVitals vitals;
     public final Map<VmId, StopCalls.Asked> stopping = new HashMap<>();
     private final HostId host;
     private final RecoveryCalls.Cursor cursor;
     private final long heardNs;
+    private final Map<HostId, Long> stuckAt;
     private final Set<Capability> supported;
     private final Set<String> missing;
     private final Map<String, RecoveryCalls.Finding> flaws = new HashMap<>();
@@ -42,7 +48,15 @@ public final class HostFindings {
     /** Spares making the key of each sound part. */
     private final Set<String> flawedNeeds = new HashSet<>();
 
-    public HostFindings(HostId host, RecoveryCalls.Report report, long heardNs) {
+    /** @param stuckAt by author, the stamp of the catalog that the host has lastingly not got beyond */
+    public HostFindings(
+            HostId host,
+            RecoveryCalls.Report report,
+            Optional<String> failingJob,
+            Map<HostId, Long> stuckAt,
+            long heardNs) {
+        this.failingJob = failingJob;
+        this.stuckAt = stuckAt;
         this.host = host;
         this.heardNs = heardNs;
         cursor = report.feed().next();
@@ -52,6 +66,7 @@ public final class HostFindings {
                 .ifPresent(stops -> stops.guests().forEach(guest -> stopping.put(guest.vm(), guest)));
         vitals = new HostVitals(
                 capacity.survey() == null ? null : capacity.survey().vitals());
+        failingJob.ifPresent(vitals::avoid);
         missing = Set.copyOf(capacity.missing());
         Optional.ofNullable(capacity.survey())
                 .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found)));
@@ -72,6 +87,8 @@ public final class HostFindings {
                 cursor,
                 supported,
                 stopping,
+                failingJob,
+                stuckAt,
                 capacity.trouble(),
                 capacity.totalMiB(),
                 capacity.availableMiB() * MEMORY_STEPS / Math.max(1, capacity.totalMiB()),
@@ -173,6 +190,15 @@ public final class HostFindings {
                 .filter(missing::contains)
                 .map(need -> "does not see " + need)
                 .findFirst();
+    }
+
+    /** The host cannot check or start a VM whose latest change it lacks. */
+    Optional<String> lackOfChange(VmEntry entry, Catalog catalog) {
+        return stuckAt.isEmpty() || entry.machine() == null
+                ? Optional.empty()
+                : catalog.latestChange(entry.vm())
+                        .filter(change -> change.stamp() > stuckAt.getOrDefault(change.by(), Long.MAX_VALUE))
+                        .map(change -> "cannot fetch its definition from the other hosts");
     }
 
     public Optional<String> obstacle(VmEntry entry) {

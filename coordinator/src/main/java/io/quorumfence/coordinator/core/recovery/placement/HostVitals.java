@@ -19,7 +19,7 @@ public final class HostVitals {
     private final Map<String, Check> checks = new HashMap<>();
     private final Set<RecoveryCalls.Run> ready;
     private final @Nullable Vitals vitals;
-    private final boolean isUntroubled;
+    private boolean isUntroubled;
 
     HostVitals(@Nullable Vitals vitals) {
         this.vitals = vitals;
@@ -28,6 +28,14 @@ public final class HostVitals {
             vitals.checks().forEach(check -> checks.put(check.subject(), check));
         }
         isUntroubled = checks.values().stream().allMatch(check -> badness(check.subject()) == 0);
+    }
+
+    /** Treats the host as if its health command said avoid. */
+    void avoid(String fault) {
+        if (!grade(Vitals.AVOID).isFaulty()) {
+            checks.put(Vitals.AVOID, new Check(Vitals.AVOID, Grade.FAULTY, fault));
+            isUntroubled = false;
+        }
     }
 
     public boolean isUntroubled() {

@@ -366,6 +366,7 @@ public final class Placer {
                 ? diskConflict(entry, host, starting)
                 : Optional.empty();
         return conflict.map(why -> "must not start it: " + why)
+                .or(() -> report(host).lackOfChange(entry, catalog))
                 .or(() -> report(host)
                         .objection(
                                 entry,

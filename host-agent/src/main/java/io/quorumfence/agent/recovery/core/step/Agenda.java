@@ -2,6 +2,10 @@ package io.quorumfence.agent.recovery.core.step;
 
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.core.step.Call.Failure;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.RecurringJob;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.recovery.RecoveryCalls.OverdueJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +24,10 @@ final class Agenda {
 
     private record Wait(BooleanSupplier condition, long untilNs, Runnable then) {}
 
+    private record Job(RecurringJob state, @Nullable HostId peer, AlertCode related) {}
+
     private final List<Wait> waits = new ArrayList<>();
+    private final List<Job> jobs = new ArrayList<>();
     private List<Call<?>> calls = new ArrayList<>();
     private Supplier<Scan.Cell> source = () -> new Scan.Cell(Optional.empty(), Set.of(), false);
     private Scan.@Nullable Cell cell;
@@ -76,6 +83,19 @@ final class Agenda {
         return cell;
     }
 
+    /** Reports the job to the coordinators whenever it is overdue. The other arguments are those of that report. */
+    RecurringJob watch(RecurringJob job, @Nullable HostId peer, AlertCode related) {
+        jobs.add(new Job(job, peer, related));
+        return job;
+    }
+
+    List<OverdueJob> overdue() {
+        return jobs.stream()
+                .flatMap(job -> job.state.overdue(nowNs).stream()
+                        .map(text -> new OverdueJob(text, job.peer, job.related.code())))
+                .toList();
+    }
+
     <R> void issue(HostCommand<R> command, Consumer<R> done, Consumer<Failure> failed) {
         calls.add(new Call<>(command, done, failed));
     }
@@ -91,9 +111,13 @@ final class Agenda {
     }
 
     /** Issues the command again after each end and a pause. What a failed one would have told stays unknown. */
-    <R> void repeat(long pauseNs, Supplier<HostCommand<R>> command, Consumer<R> done) {
-        Runnable again = () -> after(pauseNs, () -> repeat(pauseNs, command, done));
-        issue(command.get(), done.andThen(any -> again.run()), failure -> again.run());
+    <R> void repeat(RecurringJob job, long pauseNs, Supplier<HostCommand<R>> command, Consumer<R> done) {
+        Runnable again = () -> after(pauseNs, () -> repeat(job, pauseNs, command, done));
+        job.due(nowNs);
+        issue(command.get(), done.andThen(any -> job.succeeded(nowNs)).andThen(any -> again.run()), failure -> {
+            job.failed(failure.why(), nowNs);
+            again.run();
+        });
     }
 
     void every(long periodNs, Runnable work) {
@@ -124,7 +148,7 @@ final class Agenda {
         try {
             work.run();
         } catch (RuntimeException | LinkageError | StackOverflowError bug) {
-            failed.accept(Failure.of(String.valueOf(bug.getMessage())));
+            failed.accept(Failure.of(RecurringJob.describe(bug)));
             throw bug;
         }
     }

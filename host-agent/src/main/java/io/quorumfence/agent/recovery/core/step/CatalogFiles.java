@@ -3,7 +3,9 @@ package io.quorumfence.agent.recovery.core.step;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Life;
 import io.quorumfence.model.recovery.StoredVm;
@@ -45,6 +47,7 @@ public final class CatalogFiles {
     private final Agenda agenda;
     private final RecoveryCore core;
     private final Catalog catalog;
+    private final RecurringJob job;
     private final Set<String> onDisk = new HashSet<>();
 
     /** What the files held, until the first pass over the catalog has written those that differ. */
@@ -61,13 +64,14 @@ public final class CatalogFiles {
     CatalogFiles(Agenda agenda, RecoveryCore core) {
         this.agenda = agenda;
         this.core = core;
+        job = agenda.watch(new RecurringJob("keep the VM catalog on its disk"), null, AlertCode.JOURNAL_STUCK);
         catalog = core.catalog().entries();
     }
 
     /** Merges what the disk holds, and then saves each change. After a failure it begins anew. */
     void keep(Runnable done) {
         Consumer<Call.Failure> failed = failure -> {
-            agenda.warn("recovery cannot keep its catalog in " + failure.why() + "; next attempt in 10 s");
+            job.failed(failure.why(), agenda.nowNs);
             agenda.after(RETRY_NS, () -> keep(done));
         };
         progress = new Catalog();
@@ -76,6 +80,7 @@ public final class CatalogFiles {
         hasKept = false;
         saved = 0;
         savedRevision = 0;
+        job.due(agenda.nowNs);
         agenda.issue(
                 new HostCommand.ListCatalog(),
                 names -> {
@@ -107,6 +112,7 @@ public final class CatalogFiles {
                 new HostCommand.LoadCatalog(names.subList(0, count)),
                 files -> {
                     pagesRead++;
+                    job.progressed(agenda.nowNs);
                     files.forEach(this::merge);
                     load(names.subList(count, names.size()), done, failed);
                 },
@@ -139,10 +145,30 @@ public final class CatalogFiles {
     }
 
     private void saveChanges(Consumer<Call.Failure> failed) {
-        agenda.await(
-                () -> catalog.sequence() != saved || core.copiesRevision() != savedRevision || hasObsolete,
-                Agenda.YEARS,
-                () -> agenda.issue(nextPage(), done -> saveChanges(failed), failed));
+        if (!hasChanges()) {
+            job.rest();
+        }
+        agenda.await(this::hasChanges, Agenda.YEARS, () -> Agenda.orElse(() -> save(failed), failed));
+    }
+
+    private boolean hasChanges() {
+        return catalog.sequence() != saved || core.copiesRevision() != savedRevision || hasObsolete;
+    }
+
+    private void save(Consumer<Call.Failure> failed) {
+        job.due(agenda.nowNs);
+        HostCommand.SaveCatalog page = nextPage();
+        boolean isLast = saved == catalog.sequence();
+        agenda.issue(
+                page,
+                done -> {
+                    job.progressed(agenda.nowNs);
+                    if (isLast) {
+                        job.rest();
+                    }
+                    saveChanges(failed);
+                },
+                failed);
     }
 
     private HostCommand.SaveCatalog nextPage() {

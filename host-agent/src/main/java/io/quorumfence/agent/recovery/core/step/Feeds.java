@@ -2,7 +2,9 @@ package io.quorumfence.agent.recovery.core.step;
 
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Feed;
@@ -59,25 +61,32 @@ final class Feeds {
 
     /** @param fetched runs whenever this host has all of a peer's feed */
     void follow(Runnable fetched) {
-        peers.forEach(peer -> follow(peer, Cursor.START, fetched));
+        for (HostId peer : peers) {
+            RecurringJob job = new RecurringJob("fetch the VM catalog from " + peer);
+            agenda.watch(job, peer, AlertCode.NETWORK_LOST).due(agenda.nowNs);
+            follow(peer, job, Cursor.START, fetched);
+        }
     }
 
-    private void follow(HostId peer, Cursor cursor, Runnable fetched) {
+    private void follow(HostId peer, RecurringJob job, Cursor cursor, Runnable fetched) {
         Consumer<Call.Failure> failed = failure -> {
             tried.add(peer);
-            agenda.after(RETRY_NS, () -> follow(peer, cursor, fetched));
+            job.failed(failure.why(), agenda.nowNs);
+            agenda.after(RETRY_NS, () -> follow(peer, job, cursor, fetched));
         };
         agenda.issue(
                 new HostCommand.FetchChanges(peer, cursor),
                 feed -> fetch(peer, core.catalog().fed(peer, feed.changes()), failed, () -> {
                     core.fetched(peer, feed.changes());
                     if (feed.changes().isPartial()) {
-                        follow(peer, feed.next(), fetched);
+                        job.succeeded(agenda.nowNs);
+                        follow(peer, job, feed.next(), fetched);
                         return;
                     }
                     fetched.run();
+                    job.succeeded(agenda.nowNs);
                     tried.add(peer);
-                    agenda.after(BATCH_NS, () -> follow(peer, feed.next(), fetched));
+                    agenda.after(BATCH_NS, () -> follow(peer, job, feed.next(), fetched));
                 }),
                 failed);
     }

@@ -2,6 +2,8 @@ package io.quorumfence.agent.recovery.core.step;
 
 import io.quorumfence.agent.recovery.core.Guests;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.model.RecurringJob;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.recovery.GuestStates;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
@@ -15,6 +17,10 @@ final class HealthLooks {
     private static final long GUESTS_NS = Agenda.SECOND;
     private static final long LINKS_NS = 2 * Agenda.SECOND;
     private static final long COMMAND_NS = 5 * Agenda.SECOND;
+
+    /** The command's own timeout may be a minute. */
+    private static final long COMMAND_LIMIT_NS = 90 * Agenda.SECOND;
+
     private static final GuestStates.Answer NO_ANSWER = GuestStates.Answer.of(GuestStates.Reply.BUSY);
 
     private final Agenda agenda;
@@ -29,15 +35,21 @@ final class HealthLooks {
 
     void begin(boolean hasGuests) {
         agenda.repeat(
+                agenda.watch(
+                        new RecurringJob("run its health command", COMMAND_LIMIT_NS),
+                        null,
+                        AlertCode.HEALTH_COMMAND_FAILED),
                 COMMAND_NS,
                 HostCommand.RunHealthCommand::new,
                 said -> core.checks().commandEnded(said.verdict(), said.detail(), agenda.nowNs));
         if (hasGuests) {
             agenda.repeat(
+                    agenda.watch(new RecurringJob("check its uplinks"), null, AlertCode.VM_LIST_INCOMPLETE),
                     LINKS_NS,
                     () -> new HostCommand.ReadLinks(core.catalog().entries().wanted()),
                     dead -> core.checks().linksRead(dead, agenda.nowNs));
             agenda.repeat(
+                    agenda.watch(new RecurringJob("watch its guests"), null, AlertCode.VM_LIST_INCOMPLETE),
                     GUESTS_NS,
                     HostCommand.ReadGuests::new,
                     seen -> guests.observed(seen.panics(), seen.hasDiskTrouble(), seen.anyDiskTrouble(), agenda.nowNs)

@@ -447,6 +447,7 @@ public final class HostRecovery {
                                 .orElse(survey)),
                 Capability.announced(),
                 core.cellShutdown().progress(agenda.nowNs),
-                feed.changes().isPartial() ? null : shared);
+                feed.changes().isPartial() ? null : shared,
+                agenda.overdue());
     }
 }

@@ -4,7 +4,9 @@ import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.core.step.HostCommand.LastRun;
+import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.HashMap;
@@ -29,6 +31,8 @@ final class Scans {
 
     private final Agenda agenda;
     private final RecoveryCore core;
+    private final RecurringJob scanning;
+    private final RecurringJob surveying;
     private final Set<VmId> changed = new HashSet<>();
     /** The actions that scans repeat, while they are under way or must not begin again. */
     private final Set<HostAction> resting = new HashSet<>();
@@ -37,7 +41,6 @@ final class Scans {
     private boolean isPrepared;
     private boolean isWatching;
     private boolean isWanted;
-    private String failure = "";
     private long scannedFromNs = Long.MIN_VALUE;
     /** When the hypervisor last ended a scan or a start. */
     private long answeredNs;
@@ -45,6 +48,9 @@ final class Scans {
     Scans(Agenda agenda, RecoveryCore core) {
         this.agenda = agenda;
         this.core = core;
+        scanning = agenda.watch(new RecurringJob("list its VMs"), null, AlertCode.VM_LIST_INCOMPLETE);
+        surveying = agenda.watch(
+                new RecurringJob("check its resources for the cell's VMs"), null, AlertCode.VM_LIST_INCOMPLETE);
     }
 
     /** Notes the stored definitions while the first scan still has to wait. */
@@ -61,6 +67,7 @@ final class Scans {
     /** @param scanned runs after each scan has been written to the catalog */
     void begin(Runnable scanned) {
         isWatching = true;
+        scanning.due(agenda.nowNs);
         answeredNs = agenda.nowNs;
         agenda.await(() -> isPrepared, Agenda.YEARS, () -> scan(scanned));
         agenda.every(CRASHES_NS, this::findCrashes);
@@ -82,6 +89,7 @@ final class Scans {
 
     /** Starts hold up scans. A hypervisor that completes them is busy, and no reason to give this host up. */
     void started() {
+        scanning.progressed(agenda.nowNs);
         answeredNs = agenda.nowNs;
     }
 
@@ -92,9 +100,8 @@ final class Scans {
 
     /** Why this host can take no VM; empty if it can. */
     String trouble() {
-        return failure.isEmpty() && (scannedFromNs == Long.MIN_VALUE || isSilent())
-                ? RecoveryCalls.Capacity.NO_ANSWER
-                : failure;
+        return scanning.failure()
+                .orElse(scannedFromNs == Long.MIN_VALUE || isSilent() ? RecoveryCalls.Capacity.NO_ANSWER : "");
     }
 
     private boolean isSilent() {
@@ -104,13 +111,15 @@ final class Scans {
     private void scan(Runnable scanned) {
         long begunNs = agenda.nowNs;
         Runnable next = () -> {
+            scanning.due(agenda.nowNs);
             // A burst of events must not keep libvirt busy with listings.
             long restNs = Math.min(Agenda.SECOND, REST_NS + 4 * (agenda.nowNs - begunNs));
             agenda.after(restNs, () -> agenda.await(() -> isWanted, idleNs, () -> scan(scanned)));
         };
         Consumer<Call.Failure> failed = why -> {
             next.run();
-            failed("cannot list its VMs: " + why.why());
+            scanning.failed(why.why(), agenda.nowNs);
+            core.scanFailed();
         };
         Agenda.orElse(() -> list(scanned, next, failed), failed);
     }
@@ -127,12 +136,22 @@ final class Scans {
                         scan -> {
                             scanned(scan);
                             scanned.run();
-                            agenda.issue(new HostCommand.Probe(scan, core.surveyed()), done -> next.run(), failed);
+                            survey(new HostCommand.Probe(scan, core.surveyed()), next);
                         },
                         failed),
                 failed);
         changed.clear();
         isWanted = false;
+    }
+
+    /** The next scan waits for the survey, and is not late because of it. */
+    private void survey(HostCommand.Probe probe, Runnable next) {
+        scanning.rest();
+        surveying.due(agenda.nowNs);
+        agenda.attempt(probe, failure -> {
+            failure.ifPresentOrElse(why -> surveying.failed(why.why(), agenda.nowNs), surveying::rest);
+            next.run();
+        });
     }
 
     private HostCommand.Describe describe(
@@ -153,15 +172,6 @@ final class Scans {
         idleNs = IDLE_NS + Math.min(Agenda.SECOND, scan.active().size() / IDLE_VMS * IDLE_STEP_NS);
         scannedFromNs = scan.begunNs();
         answeredNs = agenda.nowNs;
-        failure = "";
-    }
-
-    private void failed(String why) {
-        if (!why.equals(failure)) {
-            agenda.warn("recovery: this host " + why);
-        }
-        failure = why;
-        core.scanFailed();
     }
 
     /** Reports crashed VMs while the hypervisor answers no scan. */
