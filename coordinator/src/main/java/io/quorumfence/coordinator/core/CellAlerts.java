@@ -142,7 +142,8 @@ public final class CellAlerts {
                 continue; // Without the record, it does not know which peers should be up.
             }
             // Peers word the same finding about a host differently. A host's own alerts differ by their texts.
-            String ownText = status.host().equals(host) && !AlertCode.NETWORK_LOST.is(alert.code()) ? alert.text() : "";
+            boolean isOfNetwork = AlertCode.NETWORK_LOST.is(alert.code()) || AlertCode.NETWORK_MTU.is(alert.code());
+            String ownText = status.host().equals(host) && !isOfNetwork ? alert.text() : "";
             found.merge(
                     new Key(alert.code(), host, alert.vms(), ownText),
                     alert(

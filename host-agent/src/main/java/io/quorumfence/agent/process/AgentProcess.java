@@ -242,12 +242,14 @@ public final class AgentProcess {
             RecoveryAgent recovery,
             BlocklistGuard guard,
             DiskWiring disks,
-            CellFileWatch cellFile) {
+            CellFileWatch cellFile,
+            LargePacketWatch largePackets) {
         void start() {
             hook.start();
             recovery.start();
             disks.start();
             cellFile.start();
+            largePackets.start();
         }
     }
 
@@ -279,17 +281,21 @@ public final class AgentProcess {
         alerts.register(recovery::alerts);
         alerts.register(disks.agent()::alerts);
         recovery.tellNames(names::learn);
-        CellFileWatch cellFile = CellFileWatch.of(
-                cell.host(), vertx, PeerSettings.of(cell, config.ports().http(), tls));
+        PeerSettings peers = PeerSettings.of(cell, config.ports().http(), tls);
+        CellFileWatch cellFile = CellFileWatch.of(cell.host(), vertx, peers);
         alerts.register(cellFile::alerts);
-        ApiSources sources = cellFile.extend(disks.agent().extend(recovery.extend(apiSources(hook, local, ledger))));
+        LargePacketWatch largePackets = LargePacketWatch.of(cell, vertx, peers);
+        alerts.register(largePackets::alerts);
+        ApiSources sources = cellFile.extend(disks.agent().extend(recovery.extend(apiSources(hook, local, ledger))))
+                .with(LargePacketWatch.route());
         return new Callers(
                 new AgentApi(apiSettings(tls), sources, recovery.watching(inbox), this::latencyMs, replies),
                 hook,
                 recovery,
                 guard,
                 disks,
-                cellFile);
+                cellFile,
+                largePackets);
     }
 
     private void observe(KeeperPort keeper, AgentLoop agent) {

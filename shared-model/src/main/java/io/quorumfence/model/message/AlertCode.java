@@ -137,6 +137,10 @@ public enum AlertCode implements Message {
             "network-lost",
             "One network carries no heartbeats of the host. The cell still works.",
             "Check the cable, the switch port and the firewall of that network. qf host show HOST lists each path."),
+    NETWORK_MTU(
+            "network-mtu",
+            "A network carries heartbeats, but loses large packets.",
+            "Give the hosts and all switch ports of that network the same MTU."),
     NO_LEASE(
             "no-lease",
             "The host has no lease, so it starts no VM and fences no peer.",
