@@ -172,13 +172,8 @@ public final class CellConditions {
                 && ((recovery.isEmpty() && followed.isEmpty()) || !CellAlerts.repeatsRecovery(alert.code()));
         tracker.open(view, host -> isDrained(host, recovery));
         VmReasons reasons = new VmReasons(view, recovery);
-        derive(
-                view,
-                recovery,
-                inCloud,
-                names,
-                reasons,
-                raised.stream().filter(isShown).toList());
+        List<Alert> shown = raised.stream().filter(isShown).toList();
+        derive(view, recovery, inCloud, names, reasons, shown);
         raised.addAll(planned.overdue(view, tracker.all(), catalog, nowMs));
         recovery.flatMap(PlannedVms::ruleAlert).ifPresent(raised::add);
         recovery.ifPresent(planner -> planner.jobs().addAlerts(raised, view.nowNs()));
