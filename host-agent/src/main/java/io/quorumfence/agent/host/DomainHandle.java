@@ -26,6 +26,10 @@ public final class DomainHandle {
     private static final int LONG = 3;
     private static final int ULONG = 4;
 
+    private static final int CONTROL_OK = 0;
+    private static final int CONTROL_ERROR = 3;
+    private static final int ERROR_OF_MONITOR = 2;
+
     public final VmId vm;
     public final String name;
     public final int id;
@@ -73,6 +77,15 @@ public final class DomainHandle {
             }
         }
         return numbers;
+    }
+
+    /** Whether libvirt waits for qemu's monitor, or has found it broken. Does not wait for qemu. */
+    public boolean awaitsMonitor() throws IOException {
+        int[] info = new int[4];
+        if (calls.virDomainGetControlInfo(domain, info, 0) < 0) {
+            throw new IOException(calls.virGetLastErrorMessage());
+        }
+        return info[0] == CONTROL_ERROR ? info[1] == ERROR_OF_MONITOR : info[0] != CONTROL_OK;
     }
 
     /** For how long a migration may pause it. Waits for qemu. */

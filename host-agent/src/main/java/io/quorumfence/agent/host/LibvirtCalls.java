@@ -95,9 +95,16 @@ interface LibvirtCalls extends Library {
             ConnectionPointer connection,
             @Nullable String emulator,
             String arch,
-            String machine,
+            @Nullable String machine,
             String type,
             int flags);
+
+    /** For the caller to free. */
+    @Nullable
+    Pointer virConnectDomainXMLToNative(ConnectionPointer connection, String format, String xml, int flags);
+
+    /** Fills in a virDomainControlInfo: the state, its details, and two halves of a time. */
+    int virDomainGetControlInfo(Pointer domain, int[] info, int flags);
 
     /** Above 0 if the hypervisor can provide the CPU, 0 if not, and below 0 if it cannot tell. */
     int virConnectCompareHypervisorCPU(

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -45,10 +46,14 @@ public class LibvirtClient extends Connect {
     private static final int NO_DOMAIN = 42;
     private static final int STATS_STATE = 1;
 
+    /** VIR_ERR_XML_ERROR, VIR_ERR_XML_DETAIL and VIR_ERR_CONFIG_UNSUPPORTED. */
+    private static final Set<Integer> REFUSALS = Set.of(27, 35, 67);
+
     /** Hears of changes of a domain, with libvirt's numbers for the event and its detail. */
     public interface Lifecycle {
         int STARTED = 2;
         int STOPPED = 5;
+        int SHUTDOWN = 6;
         int CRASHED = 8;
 
         void changed(DomainHandle domain, int event, int detail);
@@ -224,13 +229,37 @@ public class LibvirtClient extends Connect {
     public boolean canRun(String type, String arch, String machine, String emulator, String cpu)
             throws LibvirtException {
         String binary = emulator.isEmpty() ? null : emulator;
-        Pointer capabilities = calls.virConnectGetDomainCapabilities(vcp, binary, arch, machine, type, 0);
-        if (capabilities == null) {
+        return capabilities(type, arch, machine, emulator).isPresent()
+                && (cpu.isEmpty()
+                        || calls.virConnectCompareHypervisorCPU(vcp, binary, arch, machine, type, cpu, 0) != 0);
+    }
+
+    /** The XML of what such a machine can have here; empty if there is no such machine. */
+    public Optional<String> capabilities(String type, String arch, @Nullable String machine, String emulator)
+            throws LibvirtException {
+        String binary = emulator.isEmpty() ? null : emulator;
+        Pointer found = calls.virConnectGetDomainCapabilities(vcp, binary, arch, machine, type, 0);
+        if (found == null) {
             getLibVersion(); // Throws if the connection was the cause.
-            return false;
+            return Optional.empty();
         }
-        Native.free(Pointer.nativeValue(capabilities));
-        return cpu.isEmpty() || calls.virConnectCompareHypervisorCPU(vcp, binary, arch, machine, type, cpu, 0) != 0;
+        String xml = found.getString(0, "UTF-8");
+        Native.free(Pointer.nativeValue(found));
+        return Optional.of(xml);
+    }
+
+    /** Why libvirt builds no command line for the definition, if the definition is the cause. */
+    public Optional<String> refusal(String xml) throws LibvirtException {
+        Pointer command = calls.virConnectDomainXMLToNative(vcp, "qemu-argv", xml, 0);
+        if (command != null) {
+            Native.free(Pointer.nativeValue(command));
+            return Optional.empty();
+        }
+        boolean isRefused = REFUSALS.contains(calls.virGetLastErrorCode());
+        String why = calls.virGetLastErrorMessage();
+        LOG.debug("libvirt builds no command line for a definition: {}", why);
+        getLibVersion(); // Throws if the connection was the cause.
+        return Optional.of(why).filter(any -> isRefused);
     }
 
     /** True for any private secret, of which libvirt does not tell. The value never reaches the Java heap. */

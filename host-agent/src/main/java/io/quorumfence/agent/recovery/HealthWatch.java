@@ -75,6 +75,15 @@ public final class HealthWatch {
                     HostCommand.AskGuest.class,
                     threads,
                     it -> guests.ask(it.ask().vm(), it.ask().id()));
+            runner.serve(
+                    HostCommand.ReadQemus.class,
+                    threads,
+                    any -> new HostCommand.QemusSeen(guests.qemus(), spec.hasDiskTrouble()));
+            runner.serve(
+                    HostCommand.AskQemu.class,
+                    threads,
+                    it -> guests.isAwaited(
+                            it.ask().vm(), it.ask().id(), it.ask().sendsCommand()));
             runner.run(
                     HostCommand.ResetGuest.class,
                     threads,

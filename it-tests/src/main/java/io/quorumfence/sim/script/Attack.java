@@ -107,6 +107,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 HangingHostAttacks.all(),
                 BlackoutAttacks.all(),
                 GuestAttacks.all(),
+                QemuAttacks.all(),
                 CatalogAttacks.all(),
                 ImageAttacks.all(),
                 SecondWriterAttacks.all(),

@@ -53,6 +53,7 @@ final class SimHypervisor {
         serveScans();
         serveStarts();
         serveHealth();
+        recovery.qemus.serve(process, recovery);
     }
 
     private void serveScans() {

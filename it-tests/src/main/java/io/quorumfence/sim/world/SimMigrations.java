@@ -54,8 +54,15 @@ final class SimMigrations {
         transfer.allowPause(
                 Math.min(transfer.allowedPauseMs(), order.limitsOrDefault().maxPauseMs()));
         note(order, transfer);
-        new SimMove(transfer, PREPARE_NS, recovery.links.setupNs).begin();
-        awaitEnd(transfer, end);
+        boolean wasRunning = host.vms.isRunning(order.vm());
+        recovery.qemus.whenAnswering(process, order.vm(), () -> {
+            if (wasRunning && !host.vms.isRunning(order.vm())) {
+                end.fails(Call.Failure.of("the domain is not running"));
+                return;
+            }
+            new SimMove(transfer, PREPARE_NS, recovery.links.setupNs).begin();
+            awaitEnd(transfer, end);
+        });
     }
 
     private void awaitEnd(SimTransfer transfer, End<HostCommand.Done> end) {
@@ -72,7 +79,7 @@ final class SimMigrations {
 
     private MigrationJob look(RecoveryCalls.Migrate order) {
         note(order, transfer(order.vm()));
-        return host.vms.libvirtHangs
+        return host.vms.libvirtHangs || recovery.qemus.isAwaited(order.vm())
                 ? MigrationJob.of(MigrationJob.State.UNKNOWN)
                 : isUnderWay(order.vm()) ? transfer(order.vm()).job() : MigrationJob.of(MigrationJob.State.NONE);
     }

@@ -31,6 +31,7 @@ public final class SimRecovery {
     public final SimHardware hardware;
     public final SimLinks links;
     public final IntentWatch intents;
+    public final SimQemus qemus = new SimQemus();
     public final SimStops stops = new SimStops(this);
 
     /** Starts that recovery handed to libvirt. */

@@ -44,6 +44,9 @@ class FailingJobsTest {
                                 HostCommand.Probe.class, "h2 cannot check its resources for the cell's VMs", hangs),
                         Arguments.of(HostCommand.SaveCatalog.class, "h2 cannot keep the VM catalog on its disk", hangs),
                         Arguments.of(HostCommand.ReadLinks.class, "h2 cannot check its uplinks", hangs),
+                        Arguments.of(HostCommand.ReadQemus.class, "h2 cannot watch its qemus", hangs),
+                        Arguments.of(
+                                HostCommand.TryDefinitions.class, "h2 cannot ask libvirt about the cell's VMs", hangs),
                         Arguments.of(HostCommand.ReadGuests.class, "h2 cannot watch its guests", hangs),
                         Arguments.of(
                                 HostCommand.Assess.class,

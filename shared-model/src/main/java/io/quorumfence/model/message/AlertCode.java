@@ -157,6 +157,10 @@ public enum AlertCode implements Message {
             "power-device",
             "A fence device failed, is too slow, or has reported a running host as off.",
             "Check its address and credentials with qf power check. After a wrong report, run qf power trust HOST."),
+    QEMU_UNRESPONSIVE(
+            "qemu-unresponsive",
+            "A VM's qemu does not answer.",
+            "Find out on its host what qemu waits for. If it does not continue, run qf vm stop VM and qf vm start VM."),
     REBOOT_HALTED(
             "reboot-halted",
             "qf cell reboot has halted or was killed, and may have left a host half upgraded.",
@@ -326,6 +330,7 @@ public enum AlertCode implements Message {
                     HOST_SUSPECTED,
                     LEASE_LOST,
                     LEASE_NEARLY_USED,
+                    QEMU_UNRESPONSIVE,
                     RECOVERY_BLOCKED,
                     RECOVERY_HELD,
                     RECOVERY_NO_CATALOG,

@@ -62,6 +62,10 @@ public enum RecoveryRefusal implements RefusalCode {
             "No action is needed. To start it now, run qf vm policy VM --after ''."),
     GUEST_PANICKED(
             "guest-panicked", "The VM's guest has panicked.", "Wait for its reset, or remove what the detail names."),
+    QEMU_UNRESPONSIVE(
+            "qemu-unresponsive",
+            "The VM's qemu does not answer, so the VM cannot leave its host.",
+            "Remove the cause, or run qf vm stop VM and then qf vm start VM."),
     GUEST_HUNG("guest-hung", "The VM's guest hangs.", "Wait for its reset, or reset it with virsh reset."),
     HOST_DEGRADED(
             "host-degraded", "The VM runs on a degraded host.", "Repair the host, or make room on one that is sound."),

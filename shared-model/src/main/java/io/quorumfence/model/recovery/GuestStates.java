@@ -34,6 +34,14 @@ public final class GuestStates {
     }
 
     /**
+     * What the kernel shows of the process of one run of a VM.
+     *
+     * @param progress changes whenever its main thread has worked
+     * @param isHalted that thread is stopped, or waits in the kernel where no signal reaches it
+     */
+    public record Qemu(String name, long id, long progress, boolean isHalted) {}
+
+    /**
      * The guests that have panicked, with their names.
      *
      * @param kept those that the hypervisor keeps as they are

@@ -2,6 +2,7 @@ package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.VmId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an agent knows about the health of its host and its guests. The agent measures all times, so a new coordinator
@@ -64,9 +65,19 @@ public record Vitals(List<Check> checks, List<RecoveryCalls.Run> ready, List<VmI
     }
 
     /**
-     * A guest that does not work although its qemu does.
+     * A guest that does not work although its qemu exists.
      *
      * @param hindrance why the agent would not reset it now; empty if it would
+     * @param stuck true if its qemu does not answer. Older coordinators know only the ailment, which is then SILENT
      */
-    public record Guest(VmId vm, long run, Ailment ailment, String hindrance) {}
+    public record Guest(
+            VmId vm,
+            long run,
+            Ailment ailment,
+            String hindrance,
+            @Nullable Boolean stuck) {
+        public Guest(VmId vm, long run, Ailment ailment, String hindrance) {
+            this(vm, run, ailment, hindrance, null);
+        }
+    }
 }

@@ -141,6 +141,17 @@ public final class GuestStops {
         return steps;
     }
 
+    /** However its qemu then ends, the VM stays off. */
+    boolean isStoppedByOperator(VmId vm) {
+        Pending stop = jobs.stopping.get(vm);
+        return stop != null && stop.order.plan() == null;
+    }
+
+    /** Whether the step takes one of the few turns. A call to a qemu that does not answer would keep it for good. */
+    public boolean takesTurn(Step step) {
+        return step.means == StopMeans.DESTROY || !jobs.stuck.contains(step.vm);
+    }
+
     /** Whether a step that has waited for a thread is still wanted. */
     public boolean isDue(Step step, long nowNs) {
         Pending stop = jobs.stopping.get(step.vm);
@@ -165,6 +176,9 @@ public final class GuestStops {
         }
         if (nowNs >= stop.deadlineNs) {
             return List.of(StopMeans.DESTROY);
+        }
+        if (jobs.stuck.contains(stop.order.vm())) {
+            return List.of();
         }
         // A guest that is asked during a migration would end on its destination, as if its owner had stopped it.
         if (jobs.isMigrating(stop.order.vm())) {

@@ -148,9 +148,13 @@ public final class Guests {
             if (guest.isArmed && guest.policy.resetsHungGuest()) {
                 watched.add(vm);
             }
-            guest.ailment(nowNs)
-                    .ifPresent(
-                            ailment -> ailing.add(new Vitals.Guest(vm, guest.entry.run(), ailment, hindrance(guest))));
+            if (jobs.stuck.contains(vm)) {
+                ailing.add(new Vitals.Guest(vm, guest.entry.run(), Ailment.SILENT, hindrance(guest), true));
+            } else {
+                guest.ailment(nowNs)
+                        .ifPresent(ailment ->
+                                ailing.add(new Vitals.Guest(vm, guest.entry.run(), ailment, hindrance(guest))));
+            }
         });
         return new Vitals(checks, ready, watched, ailing);
     }
@@ -182,6 +186,9 @@ public final class Guests {
     }
 
     private String hindrance(Guest guest) {
+        if (jobs.stuck.contains(guest.entry.vm())) {
+            return "its qemu does not answer";
+        }
         return jobs.isMigrating(guest.entry.vm()) ? "it is migrating" : guest.hindrance();
     }
 
@@ -192,6 +199,7 @@ public final class Guests {
         for (Guest guest : guests.values().stream()
                 .filter(guest -> guest.isDue(nowNs)
                         && !asking.containsKey(guest.entry.vm())
+                        && !jobs.stuck.contains(guest.entry.vm())
                         && !jobs.resetting.contains(guest.entry.vm()))
                 .sorted(Comparator.<Guest, Boolean>comparing(guest -> !guest.isUrgent(nowNs))
                         .thenComparingLong(guest -> guest.askedNs))

@@ -56,6 +56,7 @@ public final class RecoveryCore {
     private final CellShutdown cellShutdown;
     private final HostChecks checks = new HostChecks();
     private final Guests guests;
+    private final Qemus qemus;
     private final DiskGuard disks;
     private List<String> shutOff = List.of();
     private boolean hookEnforces;
@@ -81,6 +82,7 @@ public final class RecoveryCore {
         shutdown = new HostShutdown(catalog, tracker, jobs, cellShutdown);
         mover = new VmMover(catalog, tracker, jobs, checks, shutdown);
         guests = new Guests(self, catalog, tracker, jobs);
+        qemus = new Qemus(self, jobs);
     }
 
     public StopCalls.Boot boot() {
@@ -148,6 +150,10 @@ public final class RecoveryCore {
         return guests;
     }
 
+    public Qemus qemus() {
+        return qemus;
+    }
+
     public DiskGuard disks() {
         return disks;
     }
@@ -160,7 +166,8 @@ public final class RecoveryCore {
 
     /** The alerts about this host's uplinks, its health command and its guests. */
     public List<ActiveAlert> alerts(long nowNs) {
-        return Stream.concat(checks.alerts(self, nowNs).stream(), guests.alerts(nowNs).stream())
+        return Stream.of(checks.alerts(self, nowNs), guests.alerts(nowNs), qemus.alerts())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -281,6 +288,14 @@ public final class RecoveryCore {
                 : Stream.concat(wanted.stream(), asked.stream()).toList();
     }
 
+    /** What the hypervisor has to accept for a restart here. A definition that this host has stored may stay. */
+    public Stream<String> definitionsToStart(VmEntry entry) {
+        return catalog.lastDefinition(entry).stream()
+                .flatMap(
+                        found -> Stream.of(found.live(), stored.find(entry.vm()).isEmpty() ? found.persistent() : ""))
+                .filter(xml -> !xml.isEmpty());
+    }
+
     /** An operator has given this host's libvirt the definition that the VM starts with next. */
     public void defined(VmLookup.Defined choice, long nowNs) {
         stored.choose(choice.vm(), choice.digest(), nowNs);
@@ -330,6 +345,7 @@ public final class RecoveryCore {
                 .filter(entry -> tracker.runsHere(entry) && !present.contains(entry.vm()))
                 .filter(entry -> !jobs.starting.contains(entry.vm()) && !jobs.isMigrating(entry.vm()))
                 .filter(entry -> disks.admittedImages(entry.vm()).isEmpty())
+                .filter(entry -> !stops.isStoppedByOperator(entry.vm()))
                 .toList();
     }
 

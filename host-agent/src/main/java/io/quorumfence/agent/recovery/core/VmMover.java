@@ -69,7 +69,10 @@ public final class VmMover {
         }
         if (tracker.isRestoring(order.vm())
                 || jobs.resetting.contains(order.vm())
-                || jobs.migrating.size() >= JOBS_MAX
+                || jobs.migrating.keySet().stream()
+                                .filter(vm -> !jobs.stuck.contains(vm))
+                                .count()
+                        >= JOBS_MAX
                 || jobs.migrating.putIfAbsent(order.vm(), order) != null) {
             return new Receipt(false, "migrations are under way");
         }

@@ -289,6 +289,11 @@ public interface Hypervisor {
         return false;
     }
 
+    /** Why it would refuse some of these definitions, as far as it has been asked yet. One thread of its own. */
+    default Map<String, String> refusals(Set<String> definitions) throws IOException {
+        return Map.of();
+    }
+
     /** The networks, pools and secrets of this host, named as in {@link VmProfile#needs}, or {@link #unknown}. */
     Set<String> resources();
 

@@ -6,9 +6,11 @@ import io.quorumfence.agent.host.DomainStatus;
 import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
+import io.quorumfence.agent.recovery.host.domain.QemuProcess;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.GuestStates.Answer;
 import io.quorumfence.model.recovery.GuestStates.Panics;
+import io.quorumfence.model.recovery.GuestStates.Qemu;
 import io.quorumfence.model.recovery.GuestStates.Reply;
 import java.io.IOException;
 import java.util.HashMap;
@@ -74,6 +76,36 @@ public final class LibvirtGuests implements GuestAccess {
             LOG.debug("cannot ask the guest of VM {}: {}", vm, e.getMessage());
             return Answer.of(Reply.BUSY);
         }
+    }
+
+    @Override
+    public Map<VmId, Qemu> qemus() throws IOException {
+        Map<VmId, Qemu> found = new HashMap<>();
+        vms.recent()
+                .vms()
+                .forEach((id, vm) -> Optional.of(vm.name())
+                        .filter(any -> vm.isActive())
+                        .flatMap(QemuProcess::of)
+                        .flatMap(process ->
+                                process.readMainThread(vm.name(), vm.status().id()))
+                        .ifPresent(qemu -> found.put(id, qemu)));
+        return found;
+    }
+
+    @Override
+    public boolean isAwaited(VmId vm, long id, boolean sendsCommand) throws IOException {
+        // libvirt passes no command on while a VM starts or arrives.
+        boolean isSettled = Optional.ofNullable(vms.recent().vms().get(vm))
+                .filter(known -> known.status().isSettled())
+                .isPresent();
+        return guests.call(connection -> connection.withHandle(vm, domain -> {
+                    boolean isAwaited = domain.id == id && domain.awaitsMonitor();
+                    if (domain.id == id && !isAwaited && sendsCommand && isSettled) {
+                        domain.maxDowntimeMs(); // Every qemu answers this at once, and it does not taint the VM.
+                    }
+                    return isAwaited;
+                }))
+                .orElse(false);
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.quorumfence.agent.recovery.host.domain.DriverListing;
 import io.quorumfence.agent.recovery.host.domain.LibvirtMigrations;
 import io.quorumfence.agent.recovery.host.domain.LibvirtSecrets;
 import io.quorumfence.agent.recovery.host.domain.LibvirtSession;
+import io.quorumfence.agent.recovery.host.domain.LibvirtTrials;
 import io.quorumfence.agent.recovery.host.domain.QemuProcess;
 import io.quorumfence.agent.recovery.host.firmware.FileSeal;
 import io.quorumfence.agent.recovery.host.firmware.FirmwareHome;
@@ -53,11 +54,11 @@ import org.slf4j.LoggerFactory;
 /** Adds to {@link HostVms} what only recovery needs, such as stored definitions and their secrets. */
 public final class LibvirtHypervisor implements Hypervisor {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtHypervisor.class);
-    private static final Path LOGS = Path.of("/var/log/libvirt/qemu");
+    private static final Path ROOT = Path.of("/");
     /** Nobody asks for the end of a VM that came and went between two scans. */
     private static final long END_NS = TimeUnit.MINUTES.toNanos(10);
 
-    private record Ended(End how, long atNs) {}
+    private record Ended(End how, DomainEnds.Asker asker, long atNs) {}
 
     private final String uri;
     private final BooleanSupplier hookEnforces;
@@ -72,6 +73,11 @@ public final class LibvirtHypervisor implements Hypervisor {
     private final LockRights lockRights;
     private final List<DriverListing> drivers;
     private final Map<VmId, Ended> ends = new ConcurrentHashMap<>();
+
+    /** Of the domains that are shutting down. */
+    private final Map<VmId, DomainEnds.Asker> askers = new ConcurrentHashMap<>();
+
+    private final LibvirtTrials trials;
     private HostVms.@Nullable Snapshot listed;
     private Identities identities = new Identities(new Mounts(List.of()));
 
@@ -111,6 +117,7 @@ public final class LibvirtHypervisor implements Hypervisor {
         this.uri = uri;
         this.vms = vms;
         guests = new LibvirtGuests(uri, vms);
+        trials = new LibvirtTrials(uri);
         lockRights = LockRights.through(uri);
         this.backups = new Backups(backups);
         seal = new FileSeal(keys);
@@ -235,13 +242,18 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     @Override
     public Optional<End> endOf(VmId vm, String name) {
-        return Optional.ofNullable(ends.remove(vm))
-                .map(Ended::how)
+        Optional<Ended> event = Optional.ofNullable(ends.remove(vm));
+        Optional<End> witnessed = event.map(Ended::how)
                 .or(() -> Optional.ofNullable(listed().get(vm))
                         .map(HostVms.Vm::status)
                         .filter(state -> state.state() == DomainStatus.State.SHUT_OFF)
-                        .flatMap(state -> DomainEnds.ofShutoffReason(state.reason())))
-                .or(() -> DomainEnds.ofLog(LOGS.resolve(name + ".log")));
+                        .flatMap(state -> DomainEnds.ofShutoffReason(state.reason())));
+        return new DomainEnds(ROOT, name).end(witnessed, event.map(Ended::asker).orElse(DomainEnds.Asker.UNKNOWN));
+    }
+
+    @Override
+    public Map<String, String> refusals(Set<String> definitions) throws IOException {
+        return trials.refusals(definitions, System.nanoTime());
     }
 
     @Override
@@ -252,7 +264,7 @@ public final class LibvirtHypervisor implements Hypervisor {
     @Override
     public boolean hasCrashed(String name) {
         // The log of a running qemu ends like that of one that has crashed.
-        return QemuProcess.of(name).isEmpty() && DomainEnds.hasCrashed(LOGS.resolve(name + ".log"));
+        return QemuProcess.of(name).isEmpty() && new DomainEnds(ROOT, name).hasCrashed();
     }
 
     @Override
@@ -295,13 +307,18 @@ public final class LibvirtHypervisor implements Hypervisor {
     private void onEvent(DomainHandle domain, int event, int detail) {
         if (event == LibvirtClient.Lifecycle.STARTED) {
             ends.remove(domain.vm);
+            askers.remove(domain.vm);
+        } else if (event == LibvirtClient.Lifecycle.SHUTDOWN) {
+            askers.put(domain.vm, DomainEnds.Asker.ofEvent(detail));
         } else if (event == LibvirtClient.Lifecycle.STOPPED) {
-            DomainEnds.ofEvent(detail).ifPresent(end -> ends.put(domain.vm, new Ended(end, System.nanoTime())));
+            DomainEnds.Asker asker = Objects.requireNonNullElse(askers.remove(domain.vm), DomainEnds.Asker.UNKNOWN);
+            DomainEnds.ofEvent(detail).ifPresent(end -> ends.put(domain.vm, new Ended(end, asker, System.nanoTime())));
         }
     }
 
     private void prepare(LibvirtClient client) throws IOException {
         ends.clear(); // A domain may have started and ended again while no event arrived.
+        askers.clear();
         client.onLifecycle(this::onEvent);
         libvirt.disconnect();
     }

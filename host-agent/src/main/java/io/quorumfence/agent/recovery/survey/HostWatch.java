@@ -52,6 +52,7 @@ public final class HostWatch {
         runner.serve(HostCommand.ListVms.class, threads, this::list);
         runner.serve(HostCommand.Describe.class, threads, this::describe);
         runner.run(HostCommand.Probe.class, threads, it -> survey.renew(it.scan(), it.vms(), Set.copyOf(examined)));
+        runner.serve(HostCommand.TryDefinitions.class, threads, it -> hypervisor.refusals(it.definitions()));
         runner.serve(
                 HostCommand.Assess.class,
                 RecoveryRunner.AT_ONCE,
@@ -61,6 +62,8 @@ public final class HostWatch {
                 threads,
                 it -> Optional.of(it.run())
                         .filter(run -> !forced.isFenced(run.vm()) && hypervisor.hasCrashed(run.name()))
+                        // systemd terminates each qemu that outlives libvirt.
+                        .filter(run -> !forced.checkShutdown())
                         .map(run -> hypervisor.readAgain(run.firmware())));
     }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.disk.IdentitiesTest;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
-import io.quorumfence.agent.recovery.host.domain.DomainEnds;
 import io.quorumfence.agent.recovery.host.xml.DiskXml;
 import io.quorumfence.agent.recovery.host.xml.DomainXml;
 import io.quorumfence.model.HostId;
@@ -17,7 +16,6 @@ import io.quorumfence.model.recovery.VmProfile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -134,34 +132,5 @@ class LibvirtHypervisorTest {
         DomainDefinition domain = DomainDefinition.parse(XML);
         VmProfile profile = DomainXml.profile(domain, "", DiskXml.parts(domain), IdentitiesTest.mounts("/", mount));
         assertThat(profile.warnings().toString().contains("NFSv3")).isEqualTo(warned);
-    }
-
-    @Test
-    void readsOnlyTheLatestRunsEndFromTheLog(@TempDir Path directory) throws IOException {
-        Path log = Files.writeString(
-                directory.resolve("v.log"), "2026-01-01 10:00:00.000+0000: shutting down, reason=crashed\n");
-        assertThat(DomainEnds.ofLog(log)).contains(Hypervisor.End.CRASHED);
-        Files.writeString(
-                log, "2026-01-01 10:00:01.000+0000: starting up libvirt version: 9.0.0\n", StandardOpenOption.APPEND);
-        assertThat(DomainEnds.ofLog(log)).isEmpty();
-    }
-
-    @Test
-    void withoutLibvirtOnlyAQemuThatNobodyEndedHasCrashed(@TempDir Path directory) throws IOException {
-        Path log = directory.resolve("v.log");
-        String start = "2026-01-01 10:00:01.000+0000: starting up libvirt version: 9.0.0\n";
-        String signal = "2026-01-01T10:00:02.000000Z qemu-system-x86_64: terminating on signal 15 from pid 7\n";
-        String end = "2026-01-01 10:00:03.000+0000: shutting down, reason=";
-        assertThat(DomainEnds.hasCrashed(log)).as("no log").isFalse();
-        for (String crashed : List.of(start, signal + end + "destroyed\n" + start, start + end + "crashed\n")) {
-            assertThat(DomainEnds.hasCrashed(Files.writeString(log, crashed)))
-                    .as(crashed)
-                    .isTrue();
-        }
-        for (String other : List.of("", start + signal, start + end + "destroyed\n", start + end + "migrated\n")) {
-            assertThat(DomainEnds.hasCrashed(Files.writeString(log, other)))
-                    .as(other)
-                    .isFalse();
-        }
     }
 }

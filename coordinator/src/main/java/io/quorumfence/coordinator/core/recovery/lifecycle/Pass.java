@@ -229,11 +229,20 @@ public final class Pass {
         return catalog.isDrained(host) || shuttingDown.containsKey(host);
     }
 
-    public List<VmEntry> migratingFrom(HostId host) {
+    /** The VMs that take a turn to migrate. Nothing can abort the migration of a qemu that does not answer. */
+    public Stream<VmEntry> migrating() {
         return migrations.keySet().stream()
                 .flatMap(vm -> catalog.vm(vm).stream())
-                .filter(entry -> entry.at().host().equals(host))
-                .toList();
+                .filter(entry -> !isStuck(entry));
+    }
+
+    public List<VmEntry> migratingFrom(HostId host) {
+        return migrating().filter(entry -> entry.at().host().equals(host)).toList();
+    }
+
+    /** Whether the VM's qemu does not answer. */
+    public boolean isStuck(VmEntry entry) {
+        return ailing(entry).filter(guest -> Boolean.TRUE.equals(guest.stuck())).isPresent();
     }
 
     public boolean isMigrating(VmEntry entry) {

@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.coordinator.core.recovery.placement.Demand;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ public final class Drains {
 
     /** Gives out the room in the order of rank first, because a small VM may overtake one that waits for the link. */
     public void step(Pass pass) {
-        List<VmEntry> leaving = pass.inOrder(entry -> isDue(pass, entry));
+        List<VmEntry> leaving = withoutStuck(pass, pass.inOrder(entry -> isDue(pass, entry)));
         List<VmEntry> open = leaving.stream()
                 .filter(entry -> pass.leaves(entry, Decision.Cause.MAINTENANCE))
                 .toList();
@@ -76,6 +77,21 @@ public final class Drains {
         begin(pass, due, destinations);
     }
 
+    /** A qemu that does not answer can neither migrate nor shut its guest down, and no other VM waits for it. */
+    private static List<VmEntry> withoutStuck(Pass pass, List<VmEntry> leaving) {
+        leaving.stream()
+                .filter(entry -> pass.isStuck(entry)
+                        && !pass.stops(entry, Decision.Cause.REQUEST)
+                        && !pass.stops(entry, Decision.Cause.CELL_SHUTDOWN))
+                .forEach(entry -> pass.show(VmOutlook.of(
+                        entry,
+                        VmOutlook.Phase.BLOCKED,
+                        RecoveryRefusal.QEMU_UNRESPONSIVE.code(),
+                        "its qemu does not answer; qf vm stop "
+                                + entry.profile().name() + " ends it")));
+        return leaving.stream().filter(entry -> !pass.isStuck(entry)).toList();
+    }
+
     /** Beside a long migration the smallest VMs go first, because it keeps the link busy while they are set up. */
     private void begin(Pass pass, List<VmEntry> due, Map<VmId, HostId> destinations) {
         Set<VmId> tried = new HashSet<>();
@@ -109,7 +125,7 @@ public final class Drains {
     /** Where a drain of the host would put its VMs. */
     public static List<VmOutlook> plan(Pass pass, HostId host) {
         // A drain begins by forgetting failed migrations. It shares the room with the drains that have begun.
-        List<VmEntry> leaving = pass
+        List<VmEntry> all = pass
                 .inOrder(vm -> (vm.at().host().equals(host)
                                 || pass.isBeingEmptied(vm.at().host()))
                         && pass.runs(vm)
@@ -118,6 +134,7 @@ public final class Drains {
                 .stream()
                 .map(vm -> vm.at().host().equals(host) ? vm.cleared() : vm)
                 .toList();
+        List<VmEntry> leaving = withoutStuck(pass, all);
         Map<VmId, HostId> destinations = pass.placer.place(demands(pass, leaving).stream()
                 .map(demand -> demand.onlyTo(other -> !other.equals(host)))
                 .toList());

@@ -24,8 +24,7 @@ final class LinkSharing {
     /** Why the VM waits. An agent that does not supervise its migrations reports too little for this rule. */
     static Optional<String> objection(Pass pass, VmEntry entry, HostId destination) {
         HostId source = entry.at().host();
-        return pass.migrations.keySet().stream()
-                .flatMap(vm -> pass.catalog.vm(vm).stream())
+        return pass.migrating()
                 .filter(other ->
                         other.at().host().equals(source) || destination.equals(pass.migrations.get(other.vm())))
                 .filter(other -> pass.times.report(other.at().host()).isPresent())

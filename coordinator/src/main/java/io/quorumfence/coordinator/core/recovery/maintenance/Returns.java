@@ -224,6 +224,9 @@ public final class Returns {
         if (pass.decision(entry.vm()) instanceof Decision.Reset) {
             return Optional.of("its guest is being reset");
         }
+        if (pass.isStuck(entry)) {
+            return Optional.of("its qemu does not answer");
+        }
         if (pass.facts.onHold()) {
             return Optional.of("the cell is on hold");
         }

@@ -24,6 +24,9 @@ public final class Jobs {
     /** Those of {@link #stopping} that the agent has begun to stop by force, unless that has failed. */
     public final Set<VmId> forced = new HashSet<>();
 
+    /** The VMs whose qemu does not answer. Their jobs hold up no other VM's. */
+    public final Set<VmId> stuck = new HashSet<>();
+
     private final Map<VmId, Long> endedNs = new HashMap<>();
 
     public void ended(VmId vm, long nowNs) {

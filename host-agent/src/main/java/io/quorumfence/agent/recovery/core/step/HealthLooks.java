@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.core.step;
 
 import io.quorumfence.agent.recovery.core.Guests;
+import io.quorumfence.agent.recovery.core.Qemus;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.message.AlertCode;
@@ -16,6 +17,7 @@ final class HealthLooks {
 
     private static final long GUESTS_NS = Agenda.SECOND;
     private static final long LINKS_NS = 2 * Agenda.SECOND;
+    private static final long QEMUS_NS = 5 * Agenda.SECOND;
     private static final long COMMAND_NS = 5 * Agenda.SECOND;
 
     /** The command's own timeout may be a minute. */
@@ -49,6 +51,13 @@ final class HealthLooks {
                     () -> new HostCommand.ReadLinks(core.catalog().entries().wanted()),
                     dead -> core.checks().linksRead(dead, agenda.nowNs));
             agenda.repeat(
+                    agenda.watch(new RecurringJob("watch its qemus"), null, AlertCode.VM_LIST_INCOMPLETE),
+                    QEMUS_NS,
+                    HostCommand.ReadQemus::new,
+                    seen -> core.qemus()
+                            .observed(seen.qemus(), seen.hasDiskTrouble(), agenda.nowNs)
+                            .forEach(this::ask));
+            agenda.repeat(
                     agenda.watch(new RecurringJob("watch its guests"), null, AlertCode.VM_LIST_INCOMPLETE),
                     GUESTS_NS,
                     HostCommand.ReadGuests::new,
@@ -74,6 +83,11 @@ final class HealthLooks {
                     () -> agenda.info("recovery reset the guest of VM " + ask.vm() + ": " + cause));
             guests.resetEnded(ask);
         });
+    }
+
+    private void ask(Qemus.Ask ask) {
+        Consumer<Boolean> answered = isAwaited -> core.qemus().answered(ask, isAwaited, agenda.nowNs);
+        agenda.issue(new HostCommand.AskQemu(ask), answered, failure -> answered.accept(false));
     }
 
     private void ask(Guests.Ask ask, Consumer<GuestStates.Answer> answered) {

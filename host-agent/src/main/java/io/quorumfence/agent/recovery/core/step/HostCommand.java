@@ -7,6 +7,7 @@ import io.quorumfence.agent.recovery.core.GuestStops;
 import io.quorumfence.agent.recovery.core.Guests;
 import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.HostChecks;
+import io.quorumfence.agent.recovery.core.Qemus;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.core.ShutdownBinding;
 import io.quorumfence.agent.recovery.core.StartStep;
@@ -110,6 +111,14 @@ public sealed interface HostCommand<R> {
     /** Begins the probes that are due for these VMs' parts. */
     record Probe(Scan scan, List<VmEntry> vms) implements HostCommand<Done> {}
 
+    /** The hypervisor's reasons, by definition, for those that it is known to refuse. It changes nothing. */
+    record TryDefinitions(Set<String> definitions) implements HostCommand<Map<String, String>> {
+        @Override
+        public String toString() {
+            return "TryDefinitions[hidden]";
+        }
+    }
+
     /** What the probes have found so far. Does not block. */
     record Assess(List<VmEntry> vms) implements HostCommand<Assessment> {}
 
@@ -204,6 +213,13 @@ public sealed interface HostCommand<R> {
     record GuestsSeen(GuestStates.Panics panics, Predicate<VmId> hasDiskTrouble, boolean anyDiskTrouble) {}
 
     record AskGuest(Guests.Ask ask) implements HostCommand<GuestStates.Answer> {}
+
+    record ReadQemus() implements HostCommand<QemusSeen> {}
+
+    record QemusSeen(Map<VmId, GuestStates.Qemu> qemus, Predicate<VmId> hasDiskTrouble) {}
+
+    /** Whether a command waits for the qemu. */
+    record AskQemu(Qemus.Ask ask) implements HostCommand<Boolean> {}
 
     record ResetGuest(Guests.Ask ask, boolean hasPanicked) implements HostCommand<Done> {}
 }

@@ -74,6 +74,7 @@ public final class HostRecovery {
     private final Stopping stopping;
     private final Feeds feeds;
     private final HealthLooks health;
+    private final Refusals refusals;
     private final List<Route> routes = new ArrayList<>();
     private final Map<String, Consumer<HostInput.Called>> handlers = new HashMap<>();
     private final RecentAlerts polledAlerts = new RecentAlerts();
@@ -102,6 +103,7 @@ public final class HostRecovery {
         stopping = new Stopping(agenda, core);
         feeds = new Feeds(process, agenda, core, core.peers());
         health = new HealthLooks(agenda, core);
+        refusals = new Refusals(agenda, core);
         serveCoordinators();
         serveMembers();
     }
@@ -229,6 +231,7 @@ public final class HostRecovery {
             inherited.migrations().forEach(note -> migration(note.order()).adopt(note.supervisedNs()));
             learnNames();
             scans.prepare();
+            refusals.begin();
             feeds.follow(mark);
             // An old catalog would make an old definition look like its owner's edit.
             agenda.await(this::hasPeersNews, NEWS_WAIT_NS, () -> {
@@ -431,7 +434,7 @@ public final class HostRecovery {
         // An older coordinator takes the first page for the whole catalog.
         String trouble = feed.changes().isPartial() ? "is still sending its catalog" : scans.trouble();
         RecoveryCalls.Survey survey = core.survey(found.findings(), agenda.nowNs)
-                .with(found.obstacles())
+                .with(refusals.addedTo(found.obstacles()))
                 .with(found.hugePages());
         return new RecoveryCalls.Report(
                 feed,

@@ -8,7 +8,6 @@ import io.quorumfence.agent.recovery.core.step.HostCommand.Stops;
 import io.quorumfence.agent.recovery.host.Hypervisor.StopMeans;
 import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -22,7 +21,7 @@ final class Stopping {
 
     private final Agenda agenda;
     private final RecoveryCore core;
-    private final List<StopMeans> underWay = new ArrayList<>();
+    private final List<GuestStops.Step> underWay = new ArrayList<>();
     private Stops saved = Stops.NONE;
 
     Stopping(Agenda agenda, RecoveryCore core) {
@@ -90,8 +89,8 @@ final class Stopping {
     private void carryOut(RecoveryCore.DueStops due) {
         agenda.after(LOOK_NS, this::look);
         for (GuestStops.Step step : due.steps()) {
-            agenda.await(() -> Collections.frequency(underWay, step.means()) < AT_ONCE, Agenda.YEARS, () -> {
-                underWay.add(step.means());
+            agenda.await(() -> turnsTaken(step.means()) < AT_ONCE, Agenda.YEARS, () -> {
+                underWay.add(step);
                 agenda.issue(new HostCommand.Connect(), to -> stop(step, to), failure -> done(step, failure.why()));
             });
         }
@@ -102,6 +101,12 @@ final class Stopping {
                     failure -> agenda.warn(
                             "cannot power this host off: " + failure.why() + "; it gives up if that lasts a minute"));
         }
+    }
+
+    private long turnsTaken(StopMeans means) {
+        return underWay.stream()
+                .filter(step -> step.means() == means && core.stops().takesTurn(step))
+                .count();
     }
 
     /** The order may have been withdrawn while the step waited for its turn and its connection. */
@@ -121,7 +126,7 @@ final class Stopping {
     }
 
     private void done(GuestStops.Step step, String trouble) {
-        underWay.remove(step.means());
+        underWay.remove(step);
         core.stops().done(step, trouble, agenda.nowNs);
     }
 }

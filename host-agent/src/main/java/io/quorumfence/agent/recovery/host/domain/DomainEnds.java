@@ -11,19 +11,62 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The three places where libvirt says why a domain ended: its event, its state and its log. */
+/**
+ * The three places where libvirt says why a domain ended: its event, its state and its log. All of them give the reason
+ * {@code shutdown} for a qemu that another process has terminated. Only qemu's own line in the log names the sender.
+ */
 public final class DomainEnds {
     private static final int LOG_TAIL = 16 * 1024;
-    private static final Pattern LOG_LINE =
-            Pattern.compile("(?m)^[-0-9]+ [0-9:.+]+: (?:starting up|shutting down, reason=(\\w+))");
-    private static final String SIGNAL = ": terminating on signal";
-    private static final Pattern LOG_LINE_OR_SIGNAL = Pattern.compile(LOG_LINE.pattern() + "|" + SIGNAL);
+    private static final Pattern START = Pattern.compile("(?m)^[-0-9]+ [0-9:.+]+: starting up");
+    private static final Pattern REASON = Pattern.compile("(?m)^[-0-9]+ [0-9:.+]+: shutting down, reason=(\\w+)");
+
+    /** qemu has no name for a sender that has exited, or that SELinux hides from it. */
+    private static final Pattern SIGNAL =
+            Pattern.compile(": terminating on signal (\\d+)(?: from pid (\\d+)(?: \\(([^<)].*)\\))?)?");
+
+    private static final String SIGTERM = "15";
+    private static final List<String> DAEMONS = List.of("libvirtd", "virtqemud");
 
     /** In the order of virDomainShutoffReason. */
     private static final List<String> SHUTOFF_REASONS = List.of(
             "unknown", "shutdown", "destroyed", "crashed", "migrated", "saved", "failed", "from_snapshot", "daemon");
 
-    private DomainEnds() {}
+    /** Who has asked qemu to shut down, in the order of virDomainEventShutdownDetailType. */
+    public enum Asker {
+        UNKNOWN,
+        GUEST,
+        /** A signal, or the monitor's {@code quit}. */
+        HOST;
+
+        public static Asker ofEvent(int detail) {
+            return detail < values().length ? values()[detail] : UNKNOWN;
+        }
+    }
+
+    private enum Sender {
+        LIBVIRT,
+        OTHER,
+        UNKNOWN
+    }
+
+    private final Path root;
+    private final Path log;
+    private final boolean hasStart;
+    private final Optional<String> reason;
+
+    /** The first one, because libvirt answers each shutdown with a signal of its own. */
+    private final Optional<MatchResult> signal;
+
+    /** Reads what the domain's log says of its latest run. */
+    public DomainEnds(Path root, String name) {
+        this.root = root;
+        log = root.resolve("var/log/libvirt/qemu/" + name + ".log");
+        String[] runs = START.split(tail(log), -1);
+        String run = runs[runs.length - 1];
+        hasStart = runs.length > 1;
+        reason = REASON.matcher(run).results().map(line -> line.group(1)).reduce((earlier, later) -> later);
+        signal = SIGNAL.matcher(run).results().findFirst();
+    }
 
     /** virDomainEventStoppedDetailType has the same order, without the first and the last. */
     public static Optional<End> ofEvent(int detail) {
@@ -34,31 +77,69 @@ public final class DomainEnds {
         return reason < SHUTOFF_REASONS.size() ? ofWord(SHUTOFF_REASONS.get(reason)) : Optional.empty();
     }
 
-    /** For a transient domain that ended while nobody listened, only the log is left. */
-    public static Optional<End> ofLog(Path log) {
-        return last(LOG_LINE, log).map(line -> line.group(1)).flatMap(DomainEnds::ofWord);
+    /**
+     * Why the run has ended; empty if that is not known.
+     *
+     * @param witnessed what the event or the state says. A daemon has neither for an end from before its own start
+     */
+    public Optional<End> end(Optional<End> witnessed, Asker asker) {
+        Optional<End> told = witnessed.or(() -> reason.flatMap(DomainEnds::ofWord));
+        if (asker == Asker.GUEST || told.orElse(End.STOPPED) != End.STOPPED) {
+            return told;
+        }
+        if (signal.isEmpty()) {
+            // A log that has missed the end, as on a full disk, has missed the signal too.
+            return asker == Asker.HOST && reason.isEmpty() ? Optional.of(End.CRASHED) : told;
+        }
+        return switch (sender(signal.get(), witnessed.isPresent())) {
+            case LIBVIRT -> told;
+            case OTHER -> Optional.of(End.CRASHED);
+            case UNKNOWN -> asker == Asker.HOST ? Optional.of(End.CRASHED) : witnessed;
+        };
     }
 
     /**
      * For a qemu that has gone while libvirt does not answer. qemu outlives its guest's shutdown, and logs the signal
-     * with which libvirt or an operator ends it. So it has crashed if nothing of that follows its start.
+     * with which libvirt ends it. So it has also crashed if nothing follows its start.
      */
-    public static boolean hasCrashed(Path log) {
-        return last(LOG_LINE_OR_SIGNAL, log)
-                .filter(line -> line.group(1) == null
-                        ? !line.group().equals(SIGNAL)
-                        : ofWord(line.group(1)).equals(Optional.of(End.CRASHED)))
-                .isPresent();
+    public boolean hasCrashed() {
+        return (hasStart && reason.isEmpty() && signal.isEmpty())
+                || end(Optional.empty(), Asker.UNKNOWN).equals(Optional.of(End.CRASHED));
     }
 
-    private static Optional<MatchResult> last(Pattern lines, Path log) {
-        try (InputStream in = Files.newInputStream(log)) {
-            in.skipNBytes(Math.max(0, Files.size(log) - LOG_TAIL));
-            return lines.matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1))
-                    .results()
-                    .reduce((earlier, later) -> later);
+    private Sender sender(MatchResult line, boolean isWitnessed) {
+        String pid = line.group(2);
+        String name = line.group(3);
+        if (!line.group(1).equals(SIGTERM) || pid == null) {
+            return Sender.OTHER;
+        }
+        if (name != null) {
+            return DAEMONS.stream().anyMatch(name::endsWith) ? Sender.LIBVIRT : Sender.OTHER;
+        }
+        Sender found = Sender.UNKNOWN;
+        for (String daemon : DAEMONS) {
+            Path file = root.resolve("run/" + daemon + ".pid");
+            String running = tail(file).strip();
+            if (running.equals(pid)) {
+                return Sender.LIBVIRT;
+            }
+            if (running.matches("\\d+")
+                    && tail(root.resolve("proc/" + running + "/comm")).strip().equals(daemon)
+                    && (isWitnessed
+                            || file.toFile().lastModified() < log.toFile().lastModified())) {
+                found = Sender.OTHER;
+            }
+        }
+        return found;
+    }
+
+    /** Empty if the file cannot be read. */
+    private static String tail(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(Math.max(0, Files.size(file) - LOG_TAIL));
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            return Optional.empty();
+            return "";
         }
     }
 

@@ -1,11 +1,15 @@
 package io.quorumfence.agent.recovery.host.domain;
 
+import io.quorumfence.model.recovery.GuestStates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What the kernel says of a VM's process. Reading it waits neither for qemu nor for libvirt.
@@ -15,6 +19,10 @@ import java.util.Optional;
 public record QemuProcess(Path directory, long residentMiB, long swappedMiB) {
     /** Counted from the field after the program's name. The system time follows it. */
     private static final int USER_TIME_FIELD = 11;
+
+    private static final Pattern WAKES = Pattern.compile("\nvoluntary_ctxt_switches:\\s*(\\d+)");
+    private static final Pattern WRITTEN = Pattern.compile("\nwchar:\\s*(\\d+)");
+    private static final Pattern HALTED = Pattern.compile("\nState:\\s*[DTt]");
 
     /** Empty if the VM does not run. */
     public static Optional<QemuProcess> of(String name) {
@@ -53,6 +61,36 @@ public record QemuProcess(Path directory, long residentMiB, long swappedMiB) {
         } catch (IOException | NumberFormatException e) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * How the main thread stands, which serves the monitor. It progresses if it sleeps and wakes, writes a file or gets
+     * memory for the guest; a thread that only spins does not. Empty if the process has ended.
+     */
+    public Optional<GuestStates.Qemu> readMainThread(String name, long id) {
+        try {
+            Path thread = directory.resolve("task").resolve(directory.getFileName());
+            String status = read(thread.resolve("status"));
+            long progress = Objects.hash(number(WAKES, status), writtenBytes(thread) >> 20, usedMiB() >> 8);
+            return Optional.of(new GuestStates.Qemu(
+                    name, id, progress, HALTED.matcher(status).find()));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** A kernel may keep no such count, or hide it. */
+    private static long writtenBytes(Path thread) {
+        try {
+            return number(WRITTEN, read(thread.resolve("io")));
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    private static long number(Pattern line, String text) {
+        Matcher found = line.matcher(text);
+        return found.find() ? Long.parseLong(found.group(1)) : 0;
     }
 
     private static long kiB(String status, String label) {
