@@ -43,6 +43,10 @@ final class IntentAttacks {
                         "stop-during-launch",
                         "a stop comes when the destination has passed its checks",
                         play -> play.stopDuringStart(true)),
+                attack(
+                        "stop-on-isolated-host",
+                        "the coordinator of an isolated host gets a stop",
+                        IntentAttacks::stopWhileIsolated),
                 attack("start-needs-host", "the last host's agent is down", IntentAttacks::startNeedsHost),
                 attack(
                         "intent-outlives-coordinator",
@@ -94,6 +98,15 @@ final class IntentAttacks {
         mustEnd(accepted(second, Goal.STOP, null), DONE, 20_000);
         cell.mustHaveStarted(isTooLate ? 1 : 0, 20_000);
         must(!cell.runs(VM), "the VM runs after its stop");
+    }
+
+    private void stopWhileIsolated() {
+        SimPlanner local = intents.add(recovery.startCoordinator(cell.h(1).index));
+        cell.run(5_000);
+        cell.stage.isolate(1, 1);
+        cell.run(4_000);
+        mustEnd(intents.ask(local, VM, new VmIntent.Wish(Goal.STOP, null, null, false)), FAILED, 70_000);
+        cell.within(60_000, () -> cell.runs(VM), "the VM does not fail over");
     }
 
     private void startNeedsHost() {

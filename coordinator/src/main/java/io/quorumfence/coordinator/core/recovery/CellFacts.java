@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param removed hosts that have left the cell; they stay in {@code hosts} for the VMs that last ran there
  * @param onHold a host that answers is on hold, so links and storages are expected to fail and return
  * @param cellOrder the latest order to shut the cell down that the proof of a member that is off names; 0 for none
+ * @param storageStalled no agent that answers reaches a majority of the storages
  */
 public record CellFacts(
         Map<HostId, Host> hosts,
@@ -45,7 +46,8 @@ public record CellFacts(
         Set<HostId> removed,
         boolean onHold,
         Set<VmId> returning,
-        long cellOrder) {
+        long cellOrder,
+        boolean storageStalled) {
     public CellFacts(
             Map<HostId, Host> hosts,
             List<PermitView> permits,
@@ -55,7 +57,7 @@ public record CellFacts(
             Set<HostId> removed,
             boolean onHold,
             Set<VmId> returning) {
-        this(hosts, permits, newestPermit, ignored, storageLatencyMs, removed, onHold, returning, 0);
+        this(hosts, permits, newestPermit, ignored, storageLatencyMs, removed, onHold, returning, 0, false);
     }
 
     /** A cell that has removed no host and is not on hold. */
@@ -136,7 +138,8 @@ public record CellFacts(
                             .flatMap(host -> host.proof().stream())
                             .mapToLong(proof -> ShutdownProof.cellOrder(proof.evidence()))
                             .max()
-                            .orElse(0));
+                            .orElse(0),
+                    view.isStorageStalled());
         });
     }
 
@@ -157,7 +160,16 @@ public record CellFacts(
                 lost,
                 new Host(Health.GONE, host(lost).bootId(), false, host(lost).vms()));
         return new CellFacts(
-                left, List.of(), newestPermit, ignored, storageLatencyMs, removed, onHold, returning, cellOrder);
+                left,
+                List.of(),
+                newestPermit,
+                ignored,
+                storageLatencyMs,
+                removed,
+                onHold,
+                returning,
+                cellOrder,
+                storageStalled);
     }
 
     /** The latency differs in each status, and counts only from this limit on. */
@@ -171,7 +183,8 @@ public record CellFacts(
                 Set.copyOf(removed),
                 onHold,
                 returning,
-                cellOrder);
+                cellOrder,
+                storageStalled);
     }
 
     boolean isCalm(RecoverySettings settings) {

@@ -45,6 +45,7 @@ public final class Intents {
     private final Map<VmId, Long> forgottenNs = new HashMap<>();
     private long count;
     private long pursuedNs;
+    private boolean isCutOff;
 
     /** @param process makes the ids of this coordinator unique */
     public Intents(String process, Returns returns) {
@@ -148,7 +149,8 @@ public final class Intents {
                 one.request.withdraw(ApiRefusal.NO_AGENTS.code(), "the agents have not reported on it", nowNs);
             }
             one.request.refresh(nowNs);
-            if (one.pursuit.hasBegun() || one.request.intent().hasEnded()) {
+            boolean isDue = one.pursuit.hasBegun() || one.request.intent().hasEnded();
+            if (isDue && (!isCutOff || one.request.isDraft())) {
                 one.request.confirm(reporting);
             }
             if (pursuedNs != nowNs) {
@@ -164,7 +166,9 @@ public final class Intents {
 
     /** Pursues the accepted intents. Call it before the decisions, which rest on what it puts into the pass. */
     public void pursue(Pass pass, boolean isCellStopping) {
-        pursuedNs = pass.nowNs;
+        // The rest of the cell would not hear of a stop, and would restart the VM after the operator's answer.
+        isCutOff = Request.isCutOff(pass);
+        pursuedNs = isCutOff ? pursuedNs : pass.nowNs;
         // An assignment is for one run. It stays in the catalog when a blackout takes its intent.
         for (VmOrigin origin : pass.catalog.origins()) {
             pass.catalog
@@ -178,7 +182,12 @@ public final class Intents {
             if (isCellStopping && request.asked.goal() == Goal.START) {
                 request.withdraw("the cell is being shut down", pass.nowNs);
             }
-            if (!request.isDraft() && !request.intent().hasEnded()) {
+            if (isCutOff && request.isDraft()) {
+                request.withdraw(
+                        ApiRefusal.NO_AGENTS.code(),
+                        "this coordinator reaches only hosts that have lost the storages; use another one, or virsh",
+                        pass.nowNs);
+            } else if (!isCutOff && !request.isDraft() && !request.intent().hasEnded()) {
                 advance(pass, request, one.pursuit);
             }
         }

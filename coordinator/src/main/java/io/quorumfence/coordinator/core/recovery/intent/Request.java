@@ -108,6 +108,12 @@ public final class Request {
                 && livingHosts(pass).anyMatch(host -> !pass.reports.containsKey(host));
     }
 
+    /** Whether the hosts that this coordinator does not hear may be fencing those that it hears. */
+    static boolean isCutOff(Pass pass) {
+        return pass.facts.storageStalled()
+                && livingHosts(pass).anyMatch(host -> !pass.facts.host(host).answers());
+    }
+
     private static Stream<HostId> livingHosts(Pass pass) {
         return pass.facts.hosts().keySet().stream()
                 .filter(host -> pass.facts.host(host).health() != CellFacts.Health.GONE
@@ -124,7 +130,7 @@ public final class Request {
 
     /** Answers the caller after the deadline although this coordinator is blind. The true outcome may still follow. */
     void giveUp(long nowNs) {
-        if (!isDraft && !intent.hasEnded() && leftMs(nowNs) < 0) {
+        if (!isDraft && outcome().isEmpty() && leftMs(nowNs) < 0) {
             String why =
                     "its deadline has passed, and no agent shows this coordinator what became of it; see qf status";
             givenUp = Optional.of(new Result(Stage.FAILED, null, ApiRefusal.NO_AGENTS.code(), why));
