@@ -33,11 +33,12 @@ STAND_IN = stand_in.c stand_in_host.c stand_in_net.c $(STAND_IN_CORE) keeper_rea
 FREEZE = freeze.c freeze_filter.c freeze_program.c freeze_queues.c freeze_netlink.c freeze_vms.c freeze_storage.c \
 	freeze_mounts.c freeze_devices.c freeze_text.c helper_list.c helper_identity.c helper_proc.c pidfd.c \
 	descriptors.c words.c
+DISCONNECT = disconnect.c pidfd.c helper_proc.c descriptors.c words.c
 FENCE_SHELL = fence_shell.c descriptors.c words.c
 HEADERS = $(wildcard *.h)
 
 PROGRAMS = $(OUT)/qf-lane $(OUT)/qf-keeper $(OUT)/qf-fence-helper $(OUT)/qf-fence-shell $(OUT)/qf-hook $(OUT)/qf-power \
-	$(OUT)/qf-stand-in $(OUT)/qf-freeze $(OUT)/qf-drbd-demote
+	$(OUT)/qf-stand-in $(OUT)/qf-freeze $(OUT)/qf-disconnect $(OUT)/qf-drbd-demote
 # For the simulator; no package has it.
 CORE_LIBRARY = $(OUT)/libstand-in-core.so
 
@@ -74,6 +75,9 @@ $(OUT)/qf-fence-shell: $(FENCE_SHELL) $(HEADERS) Makefile
 	$(program)
 
 $(OUT)/qf-freeze: $(FREEZE) $(HEADERS) Makefile
+	$(program)
+
+$(OUT)/qf-disconnect: $(DISCONNECT) $(HEADERS) Makefile
 	$(program)
 
 $(OUT)/qf-power: $(POWER) $(HEADERS) Makefile

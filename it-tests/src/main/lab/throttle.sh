@@ -4,6 +4,7 @@
 #   throttle.sh reaches VM PERCENT    waits up to two minutes for that throttle
 #   throttle.sh ends VM               waits for the migration's end, and fails once the throttle is above 80 % for a
 #                                     minute. Above 80 % it slows the migration down, which could otherwise finish
+#   throttle.sh switches VM           allows a pause of 10 s, and waits up to a minute for the switch-over to begin
 #   throttle.sh lifted VM             fails unless qemu has ended the migration and no longer throttles the guest
 set -euo pipefail
 vm=$2
@@ -25,6 +26,14 @@ ends)
         sleep 0.5
     done
     echo "$vm was throttled by more than 80 % for $((SECONDS - gentle)) s"
+    ;;
+switches)
+    until [[ $(virsh domstate --reason "$vm") == paused* ]]; do
+        ((SECONDS < 60))
+        [[ ${allowed-} ]] || ! virsh domjobinfo "$vm" | grep -q 'Memory remaining' ||
+            { virsh -q migrate-setmaxdowntime "$vm" 10000 && allowed=yes; }
+        sleep 0.2
+    done
     ;;
 lifted)
     # libvirt reports no throttle without a job. qemu lifts it just before it reaches one of these states.

@@ -32,6 +32,7 @@ class ModelTest {
             strings = {
                 "ArrivalCopied",
                 "ArrivalAborted",
+                "SwitchOverOneVm",
                 "DirectOneVm",
                 "ReportOneVm",
                 "InventoryTwoHosts",
@@ -130,6 +131,9 @@ class ModelTest {
                 arguments("ArrivalCopied", Set.of("StoringVoids"), "NoSecondProcess"),
                 arguments("ArrivalCopied", Set.of("SingleUse"), "NoSecondProcess"),
                 arguments("ArrivalAborted", Set.of("JobChecked"), "NeverTwice"),
+                arguments("SwitchOverOneVm", Set.of("KillsUnconfirmed"), "NeverGoesBack"),
+                arguments("SwitchOverOneVm", Set.of("KillsOnlyHandedOver"), "NoNeedlessLoss"),
+                arguments("SwitchOverOneVm", Set.of("Disconnects"), "NeverFrozen"),
                 arguments("InventoryTwoHosts", Set.of("OnlyItsBasis"), "NoEditIsLost"),
                 arguments("InventoryTwoHosts", Set.of("OnlySeenUndefine"), "NoEditIsLost"),
                 arguments("InventoryTwoHosts", Set.of("KeepsSuperseded"), "NoneReturns"),

@@ -49,6 +49,18 @@ final class MigrationMutants {
                         .shownBy("busy-guest-returns"),
                 agent("migration-is-never-aborted", "MigrationSupervisor", ".or(() -> reasonToAbort(nowMs))", "")
                         .shownBy("busy-guests-in-a-drain"),
+                agent("hung-switch-over-is-only-aborted", "Migration", "if (abort.disconnect())", "if (false)")
+                        .shownBy("switch-over-loses-its-link"),
+                agent("deaf-destination-is-trusted", "MigrationSupervisor", "unheardMs >= UNHEARD_MS", "false")
+                        .shownBy("destination-libvirt-hangs"),
+                agent(
+                                "unconfirmed-source-resumes",
+                                "MigrationSupervisor",
+                                "nowMs - handedOverSinceMs < HANDED_OVER_MS",
+                                "true")
+                        .shownBy("switch-over-is-not-confirmed"),
+                agent("throttle-is-never-limited", "MigrationSupervisor", "return isNew ?", "return false ?")
+                        .shownBy("reading-guest-on-qemu-10"),
                 agent("new-agent-forgets-migration", "VmMover", "jobs.migrating.put(order.vm(), order);", "")
                         .shownBy("busy-guest-agent-restarts"));
     }

@@ -64,6 +64,11 @@ final class MigrationAttacks {
                 attack("migration-aborted-by-hand", "an operator aborts a migration", MigrationAttacks::byHand),
                 attack("migration-loses-its-link", "memory stops reaching the destination", it -> it.loses(false)),
                 attack("migration-loses-destination", "the destination loses power", it -> it.loses(true)),
+                attack("switch-over-loses-its-link", "the last memory does not arrive", it -> it.frozen(false)),
+                attack("switch-over-loses-destination", "the destination dies in the pause", it -> it.frozen(true)),
+                attack("destination-libvirt-hangs", "it hangs while memory is copied", MigrationAttacks::deaf),
+                attack("switch-over-is-not-confirmed", "it hangs at the end", MigrationAttacks::unconfirmed),
+                attack("reading-guest-on-qemu-10", "qemu throttles by the clock", MigrationAttacks::reading),
                 attack(
                         "busy-return-then-degraded",
                         "a VM that did not return must leave",
@@ -187,6 +192,63 @@ final class MigrationAttacks {
         }
         await(2 * MINUTE_MS, () -> hasLeft(vm), "the VM does not go to the other host");
         mustHaveTried(vm, 2);
+    }
+
+    /** An abort cannot reach qemu. The guest runs again within a minute, and then goes to the other host. */
+    private void frozen(boolean power) {
+        SimTransfer transfer = switching();
+        if (power) {
+            transfer.to.powerOff("scripted");
+        } else {
+            links.unreachable.add(transfer.to);
+        }
+        cell.run(1_000);
+        transfer.abort();
+        must(transfer.isSwitching(), "an abort ends a switch-over that hangs");
+        await(MINUTE_MS - 1_000, () -> !transfer.isSwitching(), "the guest stays paused for a minute");
+        await(2 * MINUTE_MS, () -> hasLeft(transfer.vm), "the VM does not go to the other host");
+        mustHaveTried(transfer.vm, 2);
+    }
+
+    /** The migration would end after 22 s, which leaves too little time before libvirt resumes the guest. */
+    private void deaf() {
+        VmId vm = start(Memory.idle(2_600)).get(0);
+        drain(10_000, () -> !transfersOf(vm).isEmpty(), "the migration does not begin");
+        SimTransfer transfer = transfersOf(vm).get(0);
+        links.deaf.add(transfer.to);
+        await(15_000, transfer::isAborted, "the migration goes on towards a switch-over that nobody can confirm");
+        cell.run(30_000);
+        links.deaf.clear();
+        await(2 * MINUTE_MS, () -> hasLeft(vm), "the VM does not go to the other host");
+        mustHaveTried(vm, 2);
+    }
+
+    /** The source must not resume the guest. The VM restarts once the destination has dropped it. */
+    private void unconfirmed() {
+        SimTransfer transfer = switching();
+        links.deaf.add(transfer.to);
+        await(5_000, transfer::isHandedOver, "libvirt does not ask the destination to run the guest");
+        cell.run(40_000);
+        must(!source.vms.isRunning(transfer.vm), "the source keeps a guest that the destination may run");
+        links.deaf.clear();
+        cell.run(5_000);
+        await(2 * MINUTE_MS, () -> cell.runs(transfer.vm), "the VM stays down");
+    }
+
+    /** The last 200 MiB take 1.8 s. */
+    private SimTransfer switching() {
+        VmId vm = start(Memory.busy(512, 200, 20_000)).get(0);
+        drain(MINUTE_MS, () -> transfersOf(vm).stream().anyMatch(SimTransfer::isSwitching), "no switch-over begins");
+        return transfersOf(vm).get(0);
+    }
+
+    /** The guest changes 65 % of what the link carries, whatever the throttle. */
+    private void reading() {
+        links.hasQemu10 = true;
+        VmId vm = start(Memory.reading(14 * GIB, 73)).get(0);
+        drain(8 * MINUTE_MS, () -> hasLeft(vm), "a migration that converges does not finish");
+        mustHaveTried(vm, 1);
+        must(throttleOf(vm) <= 50, "the guest is throttled by " + throttleOf(vm) + " %");
     }
 
     /** The abort of a return does not keep the VM from leaving at a shutdown. */

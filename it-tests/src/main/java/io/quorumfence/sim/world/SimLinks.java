@@ -28,17 +28,29 @@ public final class SimLinks {
      * @param hotMiB the part that the guest keeps changing
      * @param dirtyMiBPerSecond how fast it does that when it is not throttled
      * @param speedMiBPerSecond the limit of {@code virsh migrate-setspeed}
+     * @param byDevice disks or a network change the memory, which the throttle does not slow
      */
-    public record Memory(long sizeMiB, long usedMiB, long hotMiB, double dirtyMiBPerSecond, double speedMiBPerSecond) {
+    public record Memory(
+            long sizeMiB,
+            long usedMiB,
+            long hotMiB,
+            double dirtyMiBPerSecond,
+            double speedMiBPerSecond,
+            boolean byDevice) {
         /** It migrates in half a second, also beside another. */
-        static final Memory SMALL = new Memory(1_024, 512, 0, 0, 1_024);
+        static final Memory SMALL = new Memory(1_024, 512, 0, 0, 1_024, false);
 
         public static Memory idle(long sizeMiB) {
             return busy(sizeMiB, 0, 0);
         }
 
         public static Memory busy(long sizeMiB, long hotMiB, double dirtyMiBPerSecond) {
-            return new Memory(sizeMiB, sizeMiB, hotMiB, dirtyMiBPerSecond, Double.MAX_VALUE);
+            return new Memory(sizeMiB, sizeMiB, hotMiB, dirtyMiBPerSecond, Double.MAX_VALUE, false);
+        }
+
+        /** A guest that reads from its disks into all of its memory. */
+        public static Memory reading(long sizeMiB, double miBPerSecond) {
+            return new Memory(sizeMiB, sizeMiB, sizeMiB, miBPerSecond, Double.MAX_VALUE, true);
         }
     }
 
@@ -50,6 +62,12 @@ public final class SimLinks {
 
     /** Hosts that the memory of migrations does not reach, although they work otherwise. */
     public final Set<SimHost> unreachable = new HashSet<>();
+
+    /** Hosts whose libvirt does not answer a migration's source, although their qemu takes the memory in. */
+    public final Set<SimHost> deaf = new HashSet<>();
+
+    /** Otherwise the hosts have qemu 7.2. */
+    public boolean hasQemu10;
 
     public long hostMiB = 65_536;
     public long speedMbit = 25_000;

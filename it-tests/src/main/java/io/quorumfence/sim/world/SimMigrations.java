@@ -35,10 +35,13 @@ final class SimMigrations {
         process.answer(HostCommand.ReadMigration.class, it -> look(it.order()));
         process.answer(HostCommand.IsActive.class, it -> host.vms.isRunning(it.vm()));
         process.run(HostCommand.Steer.class, it -> {
-            if (it.means() == HostCommand.Steer.Means.ALLOW_PAUSE) {
-                transfer(it.vm()).allowPause(it.pauseMs());
-            } else if (it.means() == HostCommand.Steer.Means.ABORT) {
-                transfer(it.vm()).abort();
+            SimTransfer transfer = transfer(it.vm());
+            switch (it.means()) {
+                case ALLOW_PAUSE -> transfer.allowPause(it.amount());
+                case LIMIT_THROTTLE -> transfer.limitThrottle((int) it.amount());
+                case ABORT -> transfer.abort();
+                case DISCONNECT -> transfer.disconnect();
+                case KILL_SOURCE -> host.vms.crash(it.vm());
             }
         });
         process.answer(HostCommand.EndMigration.class, it -> {

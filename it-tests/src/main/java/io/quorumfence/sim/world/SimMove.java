@@ -80,12 +80,18 @@ public final class SimMove {
         if (isOver || !from.vms.leaving.contains(vm)) {
             return;
         }
-        if (silentSeconds >= KEEPALIVE_SECONDS || (to.responds() && to.boots != boot)) {
+        boolean isLost = silentSeconds >= KEEPALIVE_SECONDS || (to.responds() && to.boots != boot);
+        if (isLost && (transfer == null || !transfer.hangs())) {
             from.note("the migration of " + vm + " has lost its destination");
+            if (transfer != null && transfer.isHandedOver() && from.vms.isRunning(vm)) {
+                from.cell.oracle.broken("I1", "libvirt resumes " + vm + ", which " + to.id + " was asked to run");
+            }
             breaks = true;
             over();
         } else {
-            from.after(1_000 * SimCell.MILLI, () -> watchDestination(boot, to.responds() ? 0 : silentSeconds + 1));
+            from.after(
+                    1_000 * SimCell.MILLI,
+                    () -> watchDestination(boot, to.responds() && !isDeaf() ? 0 : silentSeconds + 1));
         }
     }
 
@@ -141,7 +147,18 @@ public final class SimMove {
         }
     }
 
+    private boolean isDeaf() {
+        return transfer != null && from.cell.recovery != null && from.cell.recovery.links.deaf.contains(to);
+    }
+
     private void goOver() {
+        if (isDeaf() && transfer != null) {
+            if (transfer.isComplete()) {
+                transfer.handOver();
+            }
+            to.after(1_000 * SimCell.MILLI, this::goOver);
+            return;
+        }
         over();
         if (!to.vms.comesFrom(vm, from)) {
             return;

@@ -1,6 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
-/** What the adapter does next about a migration. The core repeats a step that has had no effect. */
+/** What the adapter does next about a migration. The core repeats a pause, abort or kill that had no effect. */
 public sealed interface MigrationStep {
     /** Set libvirt's maximum downtime. */
     record AllowPause(long pauseMs) implements MigrationStep {}
@@ -8,9 +8,18 @@ public sealed interface MigrationStep {
     /**
      * Abort libvirt's job. qemu lifts the throttle when its migration has ended.
      *
-     * @param disconnect an earlier abort has not ended it, so also close qemu's migration connections
+     * @param disconnect qemu waits for the destination, so also close its migration connections
      */
     record Abort(String why, boolean disconnect) implements MigrationStep {}
+
+    /** Keep qemu from raising the throttle above this. */
+    record LimitThrottle(int percent) implements MigrationStep {
+        /** qemu's own limit. */
+        public static final int NONE = 99;
+    }
+
+    /** Kill the paused qemu on this host, so that libvirt cannot resume a guest that the destination may have run. */
+    record KillSource(String why) implements MigrationStep {}
 
     /** An {@link VmMover#adopt adopted} migration is over. Find out whether the VM has left, and end the order. */
     record Ended() implements MigrationStep {}

@@ -122,7 +122,7 @@ public interface Hypervisor {
      *
      * @param totalBytes 0 while the destination prepares for the VM
      * @param remainingBytes what is left of the current pass; it falls to almost 0 in every pass
-     * @param pass 1 during the first one
+     * @param pass how often qemu has looked for changed memory; 1 during the first pass
      * @param allowedPauseMs qemu switches over once it can send the rest within this time
      * @param elapsedMs since libvirt began the job
      */
@@ -139,7 +139,7 @@ public interface Hypervisor {
         /** qemu's allowed pause, unless somebody sets another. */
         public static final long DEFAULT_PAUSE_MS = 300;
 
-        /** How far the migration is. Only {@link #COPYING} comes with statistics. */
+        /** How far the migration is. Only {@link #COPYING} and {@link #UNHEARD} come with statistics. */
         public enum State {
             /** libvirt has not answered. */
             UNKNOWN,
@@ -147,7 +147,24 @@ public interface Hypervisor {
             NONE,
             COPYING,
             /** The guest is paused for the switch-over. */
-            SWITCHING
+            SWITCHING,
+            /** The guest is paused, and libvirt has asked the destination to run it. */
+            HANDED_OVER,
+            /** As {@link #COPYING}, but libvirt on the destination has not answered since the last look. */
+            UNHEARD
+        }
+
+        public MigrationJob unheard() {
+            return new MigrationJob(
+                    State.UNHEARD,
+                    totalBytes,
+                    remainingBytes,
+                    sentBytes,
+                    dirtyBytesPerSecond,
+                    pass,
+                    throttlePercent,
+                    allowedPauseMs,
+                    elapsedMs);
         }
 
         /** Without statistics. */

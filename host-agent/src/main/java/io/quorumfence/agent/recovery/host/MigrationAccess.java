@@ -23,8 +23,11 @@ public interface MigrationAccess {
     /** Returns before the migration has ended. */
     void abort(VmId vm) throws IOException;
 
-    /** Closes qemu's migration connections, on which it may be waiting with the guest throttled. */
-    void disconnect(VmId vm) throws IOException;
+    /** @deprecated qemu's monitor hangs when this is needed, so the agent closes the connections from outside */
+    @Deprecated
+    default void disconnect(VmId vm) throws IOException {
+        throw new IOException("libvirt cannot close the connections of a migration");
+    }
 
     /** The memory that the VM's process has used so far. Does not ask libvirt. */
     Optional<Long> usedMiB(String name);

@@ -226,8 +226,58 @@ class MigrationSupervisorTest {
     void leavesASwitchOverAloneUnlessItHangs() {
         mover.order(DRAIN);
         look(throttled(99, 0));
-        assertThat(secondsUntilAStep(MigrationJob.of(State.SWITCHING))).isEqualTo(65);
-        assertThat(mover.abortReason(VM)).get().asString().startsWith("the switch-over hung");
+        assertThat(secondsUntilAStep(MigrationJob.of(State.SWITCHING))).isEqualTo(33);
+        assertThat(mover.abortReason(VM)).get().asString().contains("the switch-over hung");
+    }
+
+    @Test
+    void waitsForAPauseThatTheOwnerAllowsAndThenClosesTheConnectionsAtOnce() {
+        mover.order(DRAIN);
+        look(new MigrationJob(State.COPYING, GIB, MIB, GIB, MIB, 20, 0, 60_000, 0));
+        for (int second = 0; second < 90; second++) {
+            assertThat(look(MigrationJob.of(State.SWITCHING))).isEmpty();
+        }
+        assertThat(look(MigrationJob.of(State.SWITCHING)))
+                .get()
+                .matches(step -> step instanceof MigrationStep.Abort abort && abort.disconnect());
+    }
+
+    @Test
+    void closesTheConnectionsOfAQemuThatHangsBeforeItsFirstStatistics() {
+        mover.order(DRAIN);
+        secondsUntilAStep(MigrationJob.of(State.UNKNOWN));
+        seconds += 4;
+        assertThat(look(MigrationJob.of(State.UNKNOWN)))
+                .contains(new MigrationStep.Abort("libvirt did not report its progress for 30 s", true));
+    }
+
+    @Test
+    void killsTheSourceOnlyWhileLibvirtIsKnownToWaitForTheConfirmation() {
+        mover.order(DRAIN);
+        for (int second = 0; second < 10; second++) {
+            assertThat(look(MigrationJob.of(State.HANDED_OVER))).isEmpty();
+        }
+        assertThat(look(MigrationJob.of(State.UNKNOWN))).isEmpty();
+        assertThat(look(MigrationJob.of(State.HANDED_OVER))).get().isInstanceOf(MigrationStep.KillSource.class);
+        assertThat(look(MigrationJob.of(State.NONE))).isEmpty();
+    }
+
+    @Test
+    void aSilentLibvirtOnTheDestinationCountsOnlyWhileMemoryFlows() {
+        Qemu qemu = new Qemu(256 * GIB, GIB, MIB, GIGABIT);
+        mover.order(DRAIN);
+        run(qemu, 10);
+        qemu.linkRate = 0;
+        for (int second = 0; second < 20; second++) {
+            assertThat(look(qemu.afterASecond().unheard()).filter(MigrationStep.Abort.class::isInstance))
+                    .isEmpty();
+        }
+        qemu.linkRate = GIGABIT;
+        for (int second = 1; second < 8; second++) {
+            assertThat(look(qemu.afterASecond().unheard())).isEmpty();
+        }
+        look(qemu.afterASecond().unheard());
+        assertThat(mover.abortReason(VM)).get().asString().endsWith("its libvirt did not answer for 8 s");
     }
 
     @Test

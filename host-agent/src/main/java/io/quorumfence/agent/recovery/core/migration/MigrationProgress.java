@@ -6,18 +6,20 @@ import java.util.Optional;
 /**
  * Derives the rate and the progress of one migration from its statistics.
  *
- * <p>The remaining memory is no measure of progress, because it falls to almost nothing in every pass. A migration
- * makes progress while it sends a pass that is smaller than all earlier ones.
+ * <p>The remaining memory shows the true backlog only just after qemu has added what the guest has changed. qemu 7.2
+ * does that when it has sent all the rest, and qemu 10 also every 5 s, so the number of these counts means nothing. A
+ * migration makes progress while its backlog falls below the lowest one by a twentieth of the bytes sent since.
  */
 final class MigrationProgress {
-    private static final double SMALLER = 0.95;
+    private static final double LEAST_GAIN = 0.05;
     private static final double RATE_WINDOW_MS = 3_000;
 
     private MigrationJob job;
     private long seenMs;
-    private long passBegunMs;
-    private long passBytes;
-    private long smallestPassBytes;
+    private long countedMs;
+    private long backlogBytes;
+    private long lowestBytes;
+    private long sentAtLowestBytes;
     private boolean isShrinking = true;
     private long progressMs;
     private long flowedMs;
@@ -27,22 +29,28 @@ final class MigrationProgress {
     MigrationProgress(MigrationJob first, long nowMs) {
         job = first;
         seenMs = nowMs;
-        passBegunMs = nowMs;
+        countedMs = nowMs;
         progressMs = nowMs;
         flowedMs = nowMs;
-        passBytes = first.totalBytes();
-        smallestPassBytes = passBytes;
+        backlogBytes = first.totalBytes();
+        lowestBytes = backlogBytes;
     }
 
     void observe(MigrationJob next, long nowMs) {
         long sent = Math.max(0, next.sentBytes() - job.sentBytes());
-        long passes = next.pass() - job.pass();
-        if (passes > 0) {
-            // Several passes may have ended since the last look, and a part of the new one is already sent.
-            passBytes = Math.max(next.remainingBytes(), (sent + next.remainingBytes() - job.remainingBytes()) / passes);
-            passBegunMs = nowMs;
-            isShrinking = passBytes < SMALLER * smallestPassBytes;
-            smallestPassBytes = isShrinking ? passBytes : smallestPassBytes;
+        long counts = next.pass() - job.pass();
+        if (counts > 0) {
+            // qemu may have counted several times since the last look, and a part of the backlog is already sent.
+            backlogBytes =
+                    Math.max(next.remainingBytes(), (sent + next.remainingBytes() - job.remainingBytes()) / counts);
+            countedMs = nowMs;
+            long spentBytes = Math.min(lowestBytes, next.sentBytes() - sentAtLowestBytes);
+            isShrinking = lowestBytes - backlogBytes > LEAST_GAIN * spentBytes;
+            // The backlog may have grown until the throttle was high enough.
+            if (isShrinking || (next.throttlePercent() > job.throttlePercent() && backlogBytes > lowestBytes)) {
+                lowestBytes = backlogBytes;
+                sentAtLowestBytes = next.sentBytes();
+            }
         }
         if (sent > 0 || next.remainingBytes() < job.remainingBytes()) {
             flowedMs = nowMs;
@@ -73,9 +81,18 @@ final class MigrationProgress {
         return Math.round(bytesPerSecond);
     }
 
-    /** How long the whole current pass takes at the current rate. */
+    /** How long the latest backlog takes at the current rate. */
     long passMs() {
-        return bytesPerSecond < 1 ? 0 : (long) (passBytes * 1000.0 / bytesPerSecond);
+        return bytesPerSecond < 1 ? 0 : (long) (backlogBytes * 1000.0 / bytesPerSecond);
+    }
+
+    /** The share of the sent memory that the guest does not change again. Negative if the backlog grows. */
+    double gain() {
+        return bytesPerSecond < 1 ? 0 : 1 - job.dirtyBytesPerSecond() / bytesPerSecond;
+    }
+
+    boolean isGaining() {
+        return gain() > LEAST_GAIN;
     }
 
     /**
@@ -91,7 +108,7 @@ final class MigrationProgress {
         long unsent = job.pass() <= 1 && usedBytes > job.sentBytes()
                 ? Math.min(job.remainingBytes(), usedBytes - job.sentBytes())
                 : job.remainingBytes();
-        double changed = job.dirtyBytesPerSecond() * ((seenMs - passBegunMs) / 1000.0);
+        double changed = job.dirtyBytesPerSecond() * ((seenMs - countedMs) / 1000.0);
         return Optional.of((long) ((unsent + changed) * 1000 / gain));
     }
 }

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when one migration may pause its guest for longer, and when it is aborted. */
+/** Decides how much one migration may pause and throttle its guest, and when it is aborted. */
 public final class MigrationSupervisor {
     /** With a look that is late and an abort that needs a second try, this stays below the promised minute. */
     private static final long THROTTLED_MS = 40_000;
@@ -24,10 +24,17 @@ public final class MigrationSupervisor {
     /** A destination needs minutes to allocate the huge pages of a large guest, which runs unharmed meanwhile. */
     private static final long PREPARE_MS = 600_000;
 
-    /** After this time a switch-over hangs, and only an abort lets the guest run again. */
-    private static final long SWITCH_OVER_MS = 60_000;
+    /** Together, these two stay below the 25 to 30 s after which libvirt gives up on a silent destination. */
+    private static final long UNHEARD_MS = 8_000;
 
-    /** qemu raises the throttle only after two passes. So the stall limit grows with passes longer than this. */
+    private static final long HANDED_OVER_MS = 10_000;
+
+    /** A migration with this gain sends at most four times its backlog, and needs no more than a mild throttle. */
+    private static final double GOOD_GAIN = 0.25;
+
+    private static final int MILD_THROTTLE_PERCENT = 50;
+
+    /** qemu 7.2 raises the throttle only after two passes. So the stall limit grows with passes longer than this. */
     private static final long PASS_MS = 20_000;
 
     private static final long STALL_FACTOR_MAX = 15;
@@ -45,6 +52,10 @@ public final class MigrationSupervisor {
     private long throttleRaisedMs;
     private long throttledSinceMs = NEVER;
     private long switchingSinceMs = NEVER;
+    private long handedOverSinceMs = NEVER;
+    private boolean hasKilled;
+    private long unheardMs;
+    private int throttleLimitPercent;
     private long abortedMs = NEVER;
     private @Nullable String abortReason;
 
@@ -66,16 +77,39 @@ public final class MigrationSupervisor {
             return Optional.of(new MigrationStep.Ended());
         }
         observe(job, nowMs);
+        if (handedOverSinceMs != NEVER || hasKilled) {
+            return job.state() == State.HANDED_OVER ? awaitConfirmation(nowMs) : Optional.empty();
+        }
         if (switchingSinceMs != NEVER) {
             long pausedMs = nowMs - switchingSinceMs;
-            return pausedMs < SWITCH_OVER_MS + 2 * order.limitsOrDefault().maxPauseMs()
+            long ownersMs = progress == null ? 0 : SILENT_MS + progress.job().allowedPauseMs();
+            String why = Abort.unreached(order.destination())
+                    + " in time: the switch-over hung, and the guest was paused for ";
+            return pausedMs < Math.max(switchOverLimitMs(order), ownersMs)
                     ? Optional.empty()
-                    : abort("the switch-over hung, and the guest was paused for " + Phrases.roughly(pausedMs), nowMs);
+                    : abort(why + Phrases.roughly(pausedMs), nowMs);
         }
         return abortReason()
                 .or(() -> reasonToAbort(nowMs))
                 .map(why -> abort(why, nowMs))
-                .orElseGet(() -> job.state() == State.COPYING ? longerPause(nowMs) : Optional.empty());
+                .orElseGet(() ->
+                        job.totalBytes() > 0 ? throttleLimit(nowMs).or(() -> longerPause(nowMs)) : Optional.empty());
+    }
+
+    /** After this time a switch-over hangs, and only closing its connections lets the guest run again. */
+    public static long switchOverLimitMs(Migrate order) {
+        return SILENT_MS + order.limitsOrDefault().maxPauseMs();
+    }
+
+    /** libvirt would resume the guest here when it gives up, although the destination may have run it. */
+    private Optional<MigrationStep> awaitConfirmation(long nowMs) {
+        if (nowMs - handedOverSinceMs < HANDED_OVER_MS) {
+            return Optional.empty();
+        }
+        hasKilled = true;
+        abortReason = Abort.unready(order.destination()) + " to confirm the switch-over within "
+                + Phrases.roughly(HANDED_OVER_MS) + ", and may have run the guest";
+        return Optional.of(new MigrationStep.KillSource(abortReason));
     }
 
     /** Why this agent has aborted the migration. */
@@ -84,7 +118,7 @@ public final class MigrationSupervisor {
     }
 
     public boolean isBlocked(long nowMs) {
-        return progress != null && nowMs - progress.flowedMs() >= ABORT_AGAIN_MS;
+        return switchingSinceMs != NEVER || (progress != null && nowMs - progress.flowedMs() >= ABORT_AGAIN_MS);
     }
 
     /** Empty until the migration sends memory. */
@@ -107,14 +141,20 @@ public final class MigrationSupervisor {
     /** An owner's migration began before this one was ordered, or after the adopted one had ended. */
     private boolean isAnothersJob(MigrationJob job, long nowMs) {
         long laterMs = nowMs - job.elapsedMs() - knownMs;
-        return progress == null && job.state() == State.COPYING && (isAdopted ? laterMs : -laterMs) > JOB_SLACK_MS;
+        return progress == null
+                && (job.state() == State.COPYING || job.state() == State.UNHEARD)
+                && (isAdopted ? laterMs : -laterMs) > JOB_SLACK_MS;
     }
 
     private void observe(MigrationJob job, long nowMs) {
         if (job.state() == State.UNKNOWN) {
             return;
         }
+        // While no memory flows, the switch-over comes no nearer, and the network may yet return.
+        boolean flows = progress != null && job.sentBytes() > progress.job().sentBytes();
+        unheardMs = job.state() != State.UNHEARD ? 0 : unheardMs + (flows ? nowMs - answeredMs : 0);
         answeredMs = nowMs;
+        handedOverSinceMs = job.state() == State.HANDED_OVER ? Math.min(handedOverSinceMs, nowMs) : NEVER;
         switchingSinceMs = job.state() == State.SWITCHING ? Math.min(switchingSinceMs, nowMs) : NEVER;
         if (job.totalBytes() == 0) {
             return;
@@ -123,7 +163,7 @@ public final class MigrationSupervisor {
             // Nobody knows for how long an adopted migration has been throttled.
             throttledSinceMs = Math.min(throttledSinceMs, isAdopted && progress == null ? nowMs - THROTTLED_MS : nowMs);
         }
-        if (progress == null || job.pass() < progress.job().pass()) {
+        if (progress == null || job.sentBytes() < progress.job().sentBytes()) {
             progress = new MigrationProgress(job, nowMs);
             return;
         }
@@ -146,6 +186,10 @@ public final class MigrationSupervisor {
         }
         if (answeredMs != nowMs) {
             return silence(nowMs);
+        }
+        if (unheardMs >= UNHEARD_MS) {
+            return Optional.of(Abort.unready(order.destination())
+                    + " to take the guest over: its libvirt did not answer for " + Phrases.roughly(unheardMs));
         }
         long stallMs = order.limitsOrDefault().stallMs();
         long blockedMs = nowMs - progress.flowedMs();
@@ -182,9 +226,31 @@ public final class MigrationSupervisor {
         } else if (nowMs - abortedMs < ABORT_AGAIN_MS) {
             return Optional.empty();
         }
-        boolean disconnect = abortedMs != NEVER && progress != null;
+        boolean disconnect = abortedMs != NEVER || switchingSinceMs != NEVER;
         abortedMs = nowMs;
         return Optional.of(new MigrationStep.Abort(abortReason, disconnect));
+    }
+
+    /**
+     * qemu raises the throttle as long as the guest changes half as much as is sent, qemu 10 every 10 s. That would
+     * stall a guest whose migration finishes anyway, and force an abort.
+     */
+    private Optional<MigrationStep> throttleLimit(long nowMs) {
+        int now = progress == null ? 0 : progress.job().throttlePercent();
+        if (progress == null || now < MILD_THROTTLE_PERCENT || now > VmMover.THROTTLE_LIMIT_PERCENT) {
+            return Optional.empty();
+        }
+        boolean isHeld = throttleLimitPercent > 0 && throttleLimitPercent < MigrationStep.LimitThrottle.NONE;
+        int limit = MigrationStep.LimitThrottle.NONE;
+        if (progress.isGaining() && (isHeld || progress.passMs() / progress.gain() > THROTTLED_MS / 2.0)) {
+            limit = progress.gain() >= GOOD_GAIN ? now : VmMover.THROTTLE_LIMIT_PERCENT;
+        } else if (isHeld
+                && nowMs - progress.progressMs() < order.limitsOrDefault().stallMs() / 2) {
+            limit = VmMover.THROTTLE_LIMIT_PERCENT;
+        }
+        boolean isNew = limit != throttleLimitPercent;
+        throttleLimitPercent = limit;
+        return isNew ? Optional.of(new MigrationStep.LimitThrottle(limit)) : Optional.empty();
     }
 
     /** The pause is longest after half the stall limit, or at the throttle's limit. An owner's longer pause stays. */

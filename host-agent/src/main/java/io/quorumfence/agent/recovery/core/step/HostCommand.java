@@ -178,11 +178,15 @@ public sealed interface HostCommand<R> {
     record ReadMigration(Migrate order) implements HostCommand<Hypervisor.MigrationJob> {}
 
     /** Changes a migration that is under way. */
-    record Steer(VmId vm, Means means, long pauseMs) implements HostCommand<Done> {
+    record Steer(VmId vm, Means means, long amount) implements HostCommand<Done> {
         public enum Means {
+            /** The amount is in milliseconds. */
             ALLOW_PAUSE,
+            /** The amount is in percent. */
+            LIMIT_THROTTLE,
             ABORT,
-            DISCONNECT
+            DISCONNECT,
+            KILL_SOURCE
         }
     }
 

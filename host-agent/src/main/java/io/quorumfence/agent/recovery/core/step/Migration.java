@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 final class Migration {
 
     private static final long HANDOVER_NS = 10 * Agenda.SECOND;
-    private static final String UNSUPERVISED = "it throttled the guest by more than " + VmMover.THROTTLE_LIMIT_PERCENT
-            + " % while the agent was not running";
+    private static final String UNSUPERVISED = "it hung, or throttled the guest by more than "
+            + VmMover.THROTTLE_LIMIT_PERCENT + " %, while the agent was not running";
     private static final Failure MISSED = Failure.of("it failed or was aborted, and the agent missed libvirt's reason"
             + " because it restarted; see the VM's log in /var/log/libvirt/qemu");
 
@@ -110,19 +110,20 @@ final class Migration {
             agenda.warn("aborting the migration of VM " + name + " to " + order.destination() + ": " + abort.why());
             steer(Steer.Means.ABORT, 0, "abort");
             if (abort.disconnect()) {
-                disconnect();
+                steer(Steer.Means.DISCONNECT, 0, "close the connections of");
             }
+        } else if (step instanceof MigrationStep.LimitThrottle limit) {
+            steer(Steer.Means.LIMIT_THROTTLE, limit.percent(), "limit the throttle of");
+        } else if (step instanceof MigrationStep.KillSource kill) {
+            agenda.warn("killing the paused qemu of VM " + name + " so that it cannot run twice: " + kill.why());
+            steer(Steer.Means.KILL_SOURCE, 0, "kill the source of");
         }
         follow();
     }
 
-    private void disconnect() {
-        steer(Steer.Means.DISCONNECT, 0, "close the connections of");
-    }
-
-    private void steer(Steer.Means means, long pauseMs, String what) {
+    private void steer(Steer.Means means, long amount, String what) {
         if (steering.add(means)) {
-            agenda.attempt(new Steer(vm, means, pauseMs), failure -> {
+            agenda.attempt(new Steer(vm, means, amount), failure -> {
                 steering.remove(means);
                 failure.ifPresent(
                         one -> agenda.warn("cannot " + what + " the migration of VM " + name + ": " + one.why()));
@@ -132,8 +133,14 @@ final class Migration {
 
     private void end(Optional<Failure> failure) {
         if (failure.isPresent() && mover.isBlocked(vm, agenda.nowNs)) {
-            disconnect();
+            // The end of the migration removes the note of its connections.
+            agenda.attempt(new Steer(vm, Steer.Means.DISCONNECT, 0), any -> removeNote(failure));
+        } else {
+            removeNote(failure);
         }
+    }
+
+    private void removeNote(Optional<Failure> failure) {
         agenda.issue(new HostCommand.EndMigration(vm), guard -> ended(failure, guard), any -> ended(failure, false));
     }
 

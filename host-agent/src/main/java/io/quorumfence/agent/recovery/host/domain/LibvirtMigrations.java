@@ -77,13 +77,6 @@ public final class LibvirtMigrations implements MigrationAccess {
         libvirt.call(client -> client.with(vm, Domain::abortJob));
     }
 
-    /** libvirt has no call for this, and marks the VM as tainted by a monitor command. */
-    @Override
-    public void disconnect(VmId vm) throws IOException {
-        String yank = "{\"execute\": \"yank\", \"arguments\": {\"instances\": [{\"type\": \"migration\"}]}}";
-        libvirt.call(client -> client.with(vm, domain -> domain.qemuMonitorCommand(yank, 0)));
-    }
-
     @Override
     public Optional<Long> usedMiB(String name) {
         return QemuProcess.of(name).map(QemuProcess::usedMiB);
