@@ -186,7 +186,9 @@ public final class JobWatch {
         String host = finding.host.value();
         for (int i = 0; i < alerts.size(); i++) {
             Alert old = alerts.get(i);
-            if (old.code().equals(finding.related) && host.equals(old.host())) {
+            boolean isRelated = old.code().equals(finding.related)
+                    || (AlertCode.NETWORK_LOST.is(finding.related) && AlertCode.NETWORK_MTU.is(old.code()));
+            if (isRelated && host.equals(old.host())) {
                 String text = Phrases.joined(old.text(), finding.text);
                 alerts.set(i, new Alert(old.code(), text, old.nextStep(), host, old.vms(), old.raisedBy()));
                 return;

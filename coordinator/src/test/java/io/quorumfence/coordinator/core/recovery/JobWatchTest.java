@@ -55,6 +55,17 @@ class JobWatchTest {
     }
 
     @Test
+    void feedsThatFailOnANetworkWithAWrongMtuAddToItsAlert() {
+        blamed(new OverdueJob("cannot fetch the VM catalog from h1: timed out", H1, "network-lost"), Set.of(), 45);
+        List<Alert> alerts =
+                new ArrayList<>(List.of(new Alert("network-mtu", "Lost.", "", "h1", List.of(), List.of())));
+        jobs.addAlerts(alerts, nowNs);
+        assertThat(alerts)
+                .singleElement()
+                .satisfies(alert -> assertThat(alert.text()).contains("Lost.", "timed out"));
+    }
+
+    @Test
     void anOlderAgentReportsNoJobsAndIsCountedOn() {
         rig.run(120);
         List<Alert> alerts = new ArrayList<>();
