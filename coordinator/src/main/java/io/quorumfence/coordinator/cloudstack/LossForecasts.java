@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the forecast for the loss of each of a cell's hosts. Belongs to the gate's event loop. */
 final class LossForecasts {
     private static final long PERIOD_NS = MINUTES.toNanos(1);
+    private static final long RETRY_NS = SECONDS.toNanos(15);
     private static final long PAUSE_MAX_NS = MINUTES.toNanos(10);
     /** A large cell is read less often: the pause is at least this many times as long as the reading. */
     private static final int PAUSE_FACTOR = 20;
@@ -36,9 +37,8 @@ final class LossForecasts {
     private final Supplier<Set<HostId>> hosts;
     private final BiPredicate<HostId, String> isNamed;
 
-    /** Each request has its own time limit, and a large cell needs many, so only failures count. It takes two. */
-    private final RecurringJob job =
-            new RecurringJob("read CloudStack's capacity", PERIOD_NS + SECONDS.toNanos(LIMIT_SECONDS));
+    /** Each request has its own time limit, and a large cell needs many, so it is due only after a failure. */
+    private final RecurringJob job = new RecurringJob("read CloudStack's capacity");
 
     private Map<HostId, List<Restart>> latest = Map.of();
     private @Nullable Future<Map<HostId, List<Restart>>> reading;
@@ -59,7 +59,7 @@ final class LossForecasts {
         }
         idleNs = nowNs;
         if (nowNs >= dueNs && !isFailingOver.get()) {
-            dueNs = nowNs + PERIOD_NS;
+            dueNs = nowNs + RETRY_NS;
             read();
         }
     }
@@ -90,6 +90,7 @@ final class LossForecasts {
                             job.failed(Causes.of(read.cause()), idleNs);
                         } else {
                             job.rest();
+                            dueNs = Math.max(dueNs, idleNs + PERIOD_NS);
                         }
                     });
         }

@@ -47,6 +47,7 @@ class FailingJobsTest {
                         Arguments.of(HostCommand.ReadQemus.class, "h2 cannot watch its qemus", hangs),
                         Arguments.of(
                                 HostCommand.TryDefinitions.class, "h2 cannot ask libvirt about the cell's VMs", hangs),
+                        Arguments.of(HostCommand.ReadQemus.class, "h2 cannot watch its qemus", hangs),
                         Arguments.of(HostCommand.ReadGuests.class, "h2 cannot watch its guests", hangs),
                         Arguments.of(
                                 HostCommand.Assess.class,
