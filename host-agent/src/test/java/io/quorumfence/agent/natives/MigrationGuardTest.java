@@ -84,11 +84,21 @@ class MigrationGuardTest {
                         state, reason, qemu.pid(), phase, VM, devices));
     }
 
-    private Litter.Result guard(String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("env", "LIBVIRT_ROOT=" + root, "sh", root + "/guard.sh"));
+    private String[] command(String... words) {
+        String path = "PATH=" + root + ":" + System.getenv("PATH");
+        List<String> command = new ArrayList<>(List.of("env", path, "LIBVIRT_ROOT=" + root, "sh", root + "/guard.sh"));
         command.addAll(List.of("test:///default", VM, NativePrograms.path("qf-disconnect")));
         command.addAll(List.of(words));
-        return litter.run(command.toArray(String[]::new));
+        return command.toArray(String[]::new);
+    }
+
+    private Litter.Result guard(String... words) throws IOException, InterruptedException {
+        return litter.run(command(words));
+    }
+
+    private void watch(String seconds) throws IOException {
+        Files.writeString(root.resolve(VM + ".json"), "never renewed");
+        litter.start(command("watch", "80", seconds));
     }
 
     private ServerSocket server(String address) throws IOException {
@@ -188,20 +198,25 @@ class MigrationGuardTest {
     }
 
     @Test
+    void liftsTheLimitOfTheThrottleWhenTheAgentStaysAway() throws Exception {
+        Path virsh = Files.writeString(root.resolve("virsh"), """
+                #!/bin/sh
+                echo "$*" >>"$0.log"
+                printf 'operation: 5\\n{"return": {}}\\n'
+                """);
+        assertThat(virsh.toFile().setExecutable(true)).isTrue();
+        assertThat(guard("limit", "60").code()).isZero();
+        watch("1");
+
+        Litter.await("the limit is lifted", () -> !Files.exists(root.resolve(VM + ".limited")));
+        assertThat(Files.readString(root.resolve("virsh.log")))
+                .containsSubsequence("\"max-cpu-throttle\": 60", "\"max-cpu-throttle\": 99");
+    }
+
+    @Test
     void killsItWithoutAnAgentToo() throws Exception {
         saveStatus("paused", "migration", "perform3_done", "");
-        Files.writeString(root.resolve(VM + ".json"), "never renewed");
-        litter.start(
-                "env",
-                "LIBVIRT_ROOT=" + root,
-                "sh",
-                root + "/guard.sh",
-                "test:///default",
-                VM,
-                "",
-                "watch",
-                "80",
-                "32");
+        watch("32");
 
         assertThat(qemu.waitFor(30, TimeUnit.SECONDS)).isTrue();
     }

@@ -9,7 +9,7 @@
 #   kill                 kills qemu, if libvirt still waits for the destination to confirm that it runs the guest
 #   limit PERCENT        keeps qemu's throttle at or below this; 99 is qemu's own limit
 #   watch PERCENT S      while no agent renews the note, aborts above that throttle or after a switch-over of S seconds.
-#                        It ends with the note or the migration
+#                        After S seconds without an agent it lifts the limit. It ends with the note or the migration
 uri=$1 vm=$2 program=$3 verb=$4
 note=${0%/*}/$vm
 root=${LIBVIRT_ROOT-}
@@ -73,6 +73,8 @@ stand_in() { # PERCENT SECONDS
         # 124: libvirt did not answer in time. Operation 5 is an outgoing migration.
         if [ $? = 124 ]; then silences=$((silences + 1)); else silences=0; fi
         [ $silences != 0 ] || echo "$job" | grep -qx 'operation: 5' || exit 0
+        # Under the agent's limit, a migration that has stopped converging would never reach the throttle of an abort.
+        [ "$alone" -lt "$2" ] || [ $silences != 0 ] || limit 99
         throttle=$(echo "$job" | sed -n 's/^auto_converge_throttle: //p')
         [ $silences -lt 2 ] || touch "$note.aborted"
         if [ "${throttle:-0}" -gt "$1" ] || [ $silences -ge 2 ]; then abort; fi
@@ -80,11 +82,12 @@ stand_in() { # PERCENT SECONDS
 }
 
 watch() {
-    last='' was='' since=$(now) silences=0
+    last='' was='' since=$(now) renewed=$(now) silences=0
     while seen=$(cat "$note.json") && [ -e "$status" ]; do
         phase=$(phase)
         [ "$phase" = "$was" ] || since=$(now)
-        lasts=$(($(now) - since))
+        [ "$seen" = "$last" ] || renewed=$(now)
+        lasts=$(($(now) - since)) alone=$(($(now) - renewed))
         [ "$seen" != "$last" ] || stand_in "$@"
         last=$seen was=$phase
         sleep 5
