@@ -65,6 +65,21 @@ final class MigrationMutants {
                         .shownBy("busy-guest-agent-restarts"));
     }
 
+    /** What keeps a qemu that hangs, and a libvirt that refuses a VM, from holding VMs up. */
+    static List<Mutant> ofQemus() {
+        return List.of(
+                planner("hung-qemu-keeps-its-turn", "Pass", ".filter(entry -> !isStuck(entry))", "")
+                        .shownBy("qemus-stop-in-drain"),
+                agent("hung-qemu-keeps-its-job", "VmMover", "!jobs.stuck.contains(vm)", "true")
+                        .shownBy("qemus-deadlock-in-drain"),
+                planner("hung-qemu-is-drained", "Drains", ".filter(entry -> !pass.isStuck(entry))", "")
+                        .shownBy("qemu-deadlocks"),
+                agent("working-qemu-hangs", "Qemus", " || track.seen.progress() != seen.progress()", "")
+                        .shownBy("qemu-takes-snapshot"),
+                agent("refusal-is-not-reported", "Refusals", "reasons = found", "reasons = Map.of()")
+                        .shownBy("libvirt-refuses-vm"));
+    }
+
     private static Mutant planner(String name, String type, String find, String replace) {
         return of(name, new Mutant.Edit(COORDINATOR, type + ".java", find, replace));
     }

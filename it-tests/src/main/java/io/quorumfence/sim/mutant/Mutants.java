@@ -48,6 +48,7 @@ public final class Mutants {
                         IntentMutants.ofOutcomes(),
                         IntentMutants.ofLaterActs(),
                         MigrationMutants.all(),
+                        MigrationMutants.ofQemus(),
                         PlacementMutants.all(),
                         DirectPermitMutants.all(),
                         DefinitionMutants.all(),

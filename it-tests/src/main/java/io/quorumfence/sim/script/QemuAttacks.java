@@ -62,6 +62,7 @@ final class QemuAttacks {
         cell.recovery.qemus.conditions.put(VM, Condition.DEADLOCKED);
         cell.run(35_000);
         cell.coordinator.drain(cell.h(1), "");
+        cell.run(5_000);
         cell.mustShow(STUCK);
         cell.stage.must(cell.recovery.migrations == 0, "HEALTH", "a hung qemu is migrated");
         cell.recovery.qemus.conditions.remove(VM);

@@ -7,9 +7,12 @@ import io.quorumfence.agent.recovery.core.run.Jobs;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.GuestStates.Qemu;
+import io.quorumfence.model.recovery.StopCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +66,31 @@ class QemusTest {
         });
         assertThat(waiting).hasSize(4);
         assertThat(jobs.stuck).isEmpty();
+    }
+
+    @Test
+    void theShutdownOfAStuckQemuGivesUpItsTurn() {
+        CoreHost host = CoreHost.runningTheVm();
+        GuestStops stops = host.core.stops();
+        stops.order(new StopCalls.Stop(CoreHost.VM, host.entry().at(), 300_000, false, null), 0);
+        GuestStops.Step press = stops.step(false, 0).get(0);
+        assertThat(stops.takesTurn(press)).isTrue();
+        for (int second = 0; second <= 20; second += 5) {
+            nowNs = TimeUnit.SECONDS.toNanos(second);
+            host.core.qemus().observed(Map.of(CoreHost.VM, new Qemu("vm", 1, 0, true)), vm -> false, nowNs);
+        }
+        assertThat(stops.takesTurn(press)).isFalse();
+        assertThat(stops.step(false, nowNs)).isEmpty();
+    }
+
+    @Test
+    void aQemuThatAnOperatorKillsAfterAStopIsNoUnattendedCrash() {
+        CoreHost host = CoreHost.runningTheVm();
+        Scan.Cell empty = new Scan.Cell(Optional.empty(), Set.of(), true, Set.of(), Optional.of(Set.of()));
+        nowNs = host.nowNs + CoreHost.MINUTE_NS;
+        assertThat(host.core.unattendedEnds(empty, nowNs)).hasSize(1);
+        host.core.stops().order(new StopCalls.Stop(CoreHost.VM, host.entry().at(), 0, true, null), nowNs);
+        assertThat(host.core.unattendedEnds(empty, nowNs)).isEmpty();
     }
 
     @Test
