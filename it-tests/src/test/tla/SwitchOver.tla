@@ -21,40 +21,41 @@ Init == source = "copying" /\ asked = FALSE /\ target = "incoming" /\ hasRun = F
 
 Becomes(state) == source' = state /\ UNCHANGED <<asked, target, hasRun, silent, closed>>
 
-Pauses == source = "copying" /\ Becomes("switching")
+SourcePaused == source = "copying" /\ Becomes("switching")
 
 (* It may complete just as the connections are closed. *)
-Completes == source = "switching" /\ ~silent /\ source' = "handedOver" /\ asked' = TRUE
-             /\ UNCHANGED <<target, hasRun, silent, closed>>
+MemorySent == source = "switching" /\ ~silent /\ source' = "handedOver" /\ asked' = TRUE
+              /\ UNCHANGED <<target, hasRun, silent, closed>>
 
 (* The agent may close them in any phase, because it acts on what it saw earlier. *)
-Disconnects == Has("Disconnects") /\ ~closed /\ closed' = TRUE /\ UNCHANGED <<source, asked, target, hasRun, silent>>
+SocketsClosed == Has("Disconnects") /\ ~closed /\ closed' = TRUE /\ UNCHANGED <<source, asked, target, hasRun, silent>>
 
 (* qemu resumes the guest by itself. An abort needs the monitor, which a silent destination blocks in the switch-over. *)
-Fails == (source = "copying" \/ (source = "switching" /\ (closed \/ ~silent))) /\ Becomes("resumed")
+MigrationBreaks == (source = "copying" \/ (source = "switching" /\ (closed \/ ~silent))) /\ Becomes("resumed")
 
-TargetRuns == asked /\ target = "incoming" /\ target' = "running" /\ hasRun' = TRUE
-              /\ UNCHANGED <<source, asked, silent, closed>>
+TargetRan == asked /\ target = "incoming" /\ target' = "running" /\ hasRun' = TRUE
+             /\ UNCHANGED <<source, asked, silent, closed>>
 
-TargetEnds == target' = "gone" /\ UNCHANGED <<source, asked, hasRun, silent, closed>>
+TargetEnded == target' = "gone" /\ UNCHANGED <<source, asked, hasRun, silent, closed>>
 
-FallsSilent == silent' = TRUE /\ UNCHANGED <<source, asked, target, hasRun, closed>>
+TargetSilenced == silent' = TRUE /\ UNCHANGED <<source, asked, target, hasRun, closed>>
 
-Answers == source = "handedOver" /\ ~silent /\ (hasRun \/ target = "gone")
-           /\ Becomes(IF hasRun THEN "gone" ELSE "resumed")
+FinishAnswered == source = "handedOver" /\ ~silent /\ (hasRun \/ target = "gone")
+                  /\ Becomes(IF hasRun THEN "gone" ELSE "resumed")
 
-Kills == /\ Has("KillsUnconfirmed")
-         /\ source = "handedOver" \/ (source = "switching" /\ ~Has("KillsOnlyHandedOver"))
-         /\ Becomes("gone")
+SourceKilled == /\ Has("KillsUnconfirmed")
+                /\ source = "handedOver" \/ (source = "switching" /\ ~Has("KillsOnlyHandedOver"))
+                /\ Becomes("gone")
 
-GivesUp == source = "handedOver" /\ silent /\ ~ENABLED Kills /\ Becomes("resumed")
+FinishTimedOut == source = "handedOver" /\ silent /\ ~ENABLED SourceKilled /\ Becomes("resumed")
 
-Next == Pauses \/ Completes \/ Disconnects \/ Fails \/ TargetRuns \/ TargetEnds \/ FallsSilent \/ Answers \/ Kills \/ GivesUp
+Next == \/ SourcePaused \/ MemorySent \/ SocketsClosed \/ MigrationBreaks \/ TargetRan
+        \/ TargetEnded \/ TargetSilenced \/ FinishAnswered \/ SourceKilled \/ FinishTimedOut
 
 Spec == Init /\ [][Next]_vars
 
 (* The source's memory is stale once the destination has run, even if that has ended since. *)
 NeverGoesBack == ~(source = "resumed" /\ hasRun)
 NoNeedlessLoss == source = "gone" => asked
-NeverFrozen == source = "switching" => ENABLED (Fails \/ Disconnects)
+NeverFrozen == source = "switching" => ENABLED (MigrationBreaks \/ SocketsClosed)
 =============================================================================
