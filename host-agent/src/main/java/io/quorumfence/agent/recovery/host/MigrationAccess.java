@@ -25,9 +25,7 @@ public interface MigrationAccess {
 
     /** @deprecated qemu's monitor hangs when this is needed, so the agent closes the connections from outside */
     @Deprecated
-    default void disconnect(VmId vm) throws IOException {
-        throw new IOException("libvirt cannot close the connections of a migration");
-    }
+    void disconnect(VmId vm) throws IOException;
 
     /** The memory that the VM's process has used so far. Does not ask libvirt. */
     Optional<Long> usedMiB(String name);
