@@ -1,5 +1,6 @@
 package io.quorumfence.record;
 
+import java.util.stream.IntStream;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
@@ -60,9 +61,23 @@ final class Compaction {
 
     static List<GoneSet> extend(List<GoneSet> history, Set<HostId> gone, int members) {
         List<GoneSet> next = new ArrayList<>(history);
+        while (next.size() >= epochs(members)) {
+            next.remove(leastNeeded(next));
+        }
         next.add(new GoneSet(history.get(history.size() - 1).epoch() + 1, gone));
-        int kept = epochs(members);
-        return next.size() > kept ? next.subList(next.size() - kept, next.size()) : next;
+        return next;
+    }
+
+    /**
+     * A claimer checks every set from the suspect's epoch on, so it misses none that a later epoch repeats. The first
+     * epoch says how far back the record is complete, and goes only if no other can.
+     */
+    private static int leastNeeded(List<GoneSet> history) {
+        List<Set<HostId>> sets = history.stream().map(GoneSet::gone).toList();
+        return IntStream.range(1, sets.size())
+                .filter(index -> sets.lastIndexOf(sets.get(index)) > index)
+                .findFirst()
+                .orElse(0);
     }
 
     private static <T> List<T> dropOldest(List<T> all, List<T> droppable, int keep) {

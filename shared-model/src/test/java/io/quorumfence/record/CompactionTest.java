@@ -1,5 +1,13 @@
 package io.quorumfence.record;
 
+import io.quorumfence.model.HostId;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
 import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
@@ -54,13 +62,38 @@ class CompactionTest {
     }
 
     @Test
-    void keepsTheNewestEpochsInOrder() {
+    void keepsTheFirstEpochWhileOthersRepeat() {
         fenceAndRejoin(10);
 
         assertThat(cell.record().goneHistory()).hasSize(Compaction.EPOCHS);
         assertThat(cell.record().goneHistory().get(Compaction.EPOCHS - 1).epoch())
                 .isEqualTo(21);
-        assertThat(cell.record().goneHistory().get(0).epoch()).isEqualTo(22L - Compaction.EPOCHS);
+        assertThat(cell.record().goneHistory().get(0).epoch()).isEqualTo(1);
+    }
+
+    @Test
+    void keepsEverySetThatASuspectOfAKeptEpochMayCountWith() {
+        SplittableRandom random = new SplittableRandom(7);
+        List<GoneSet> all = new ArrayList<>(List.of(new GoneSet(1, Set.of())));
+        List<GoneSet> kept = List.copyOf(all);
+        for (int epoch = 2; epoch < 300; epoch++) {
+            Set<HostId> gone = new HashSet<>();
+            Stream.of("a", "b", "c", "d").filter(any -> random.nextInt(3) == 0).forEach(id -> gone.add(new HostId(id)));
+            all.add(new GoneSet(epoch, gone));
+            // A change may replace the epoch that it has just begun.
+            List<GoneSet> draft = Compaction.extend(kept, kept.get(kept.size() / 2).gone(), 4);
+            kept = Compaction.extend(draft.subList(0, draft.size() - 1), gone, 4);
+
+            assertThat(kept).hasSizeLessThanOrEqualTo(Compaction.EPOCHS);
+            for (long known = kept.get(0).epoch(); known <= epoch; known++) {
+                assertThat(setsFrom(known, kept)).isEqualTo(setsFrom(known, all));
+            }
+        }
+        assertThat(kept.get(0).epoch()).isGreaterThan(1);
+    }
+
+    private static Set<Set<HostId>> setsFrom(long epoch, List<GoneSet> history) {
+        return history.stream().filter(set -> set.epoch() >= epoch).map(GoneSet::gone).collect(Collectors.toSet());
     }
 
     @Test
