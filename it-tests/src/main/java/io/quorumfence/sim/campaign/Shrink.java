@@ -6,7 +6,7 @@ import io.quorumfence.sim.world.Violation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Leaves out faults one by one as long as the same invariant still breaks. */
+/** Leaves out faults, many at a time and then one by one, as long as the same invariant still breaks. */
 public final class Shrink {
     private Shrink() {}
 
@@ -16,19 +16,25 @@ public final class Shrink {
             return failing;
         }
         Schedule best = failing;
-        boolean smaller = true;
-        while (smaller) {
-            smaller = false;
-            for (int i = 0; i < best.faults().size(); i++) {
-                List<Fault> fewer = new ArrayList<>(best.faults());
-                fewer.remove(i);
-                Schedule candidate = best.with(fewer);
-                if (broken(candidate).equals(invariant)) {
-                    best = candidate;
-                    smaller = true;
-                    break;
-                }
-            }
+        for (int count = best.faults().size() / 2; count > 1; count /= 2) {
+            best = without(count, best, invariant);
+        }
+        int before;
+        do {
+            before = best.faults().size();
+            best = without(1, best, invariant);
+        } while (best.faults().size() < before);
+        return best;
+    }
+
+    /** Leaves out each group of so many faults that the violation does not need, the last group first. */
+    private static Schedule without(int count, Schedule failing, String invariant) {
+        Schedule best = failing;
+        for (int end = best.faults().size(); end > 0; end -= count) {
+            List<Fault> fewer = new ArrayList<>(best.faults());
+            fewer.subList(Math.max(0, end - count), end).clear();
+            Schedule candidate = best.with(fewer);
+            best = broken(candidate).equals(invariant) ? candidate : best;
         }
         return best;
     }
