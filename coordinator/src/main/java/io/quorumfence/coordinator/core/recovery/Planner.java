@@ -106,8 +106,12 @@ public final class Planner {
     }
 
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
+        List<VmEntry> entries = report.feed().changes().vms();
+        List<VmEntry> before =
+                entries.stream().flatMap(entry -> catalog.vm(entry.vm()).stream()).toList();
         catalog.merge(report.feed().changes());
-        report.feed().changes().vms().forEach(this::mergeBehindEnd);
+        entries.forEach(this::mergeBehindEnd);
+        Stream.concat(before.stream(), entries.stream()).forEach(this::mergeEndBehindEdit);
         lostRuns.reported(host, report.feed().changes(), catalog);
         stops.reported(host, report.stops(), nowNs);
         String process = report.feed().next().process();
@@ -152,6 +156,18 @@ public final class Planner {
                         noted.failures(),
                         noted.machine(),
                         noted.unknown())));
+    }
+
+    /**
+     * An edit on another host ranks above the end of the run that it describes. If that host dies, the VM's own host
+     * never gets the edit, and the VM would seem to run for ever.
+     */
+    private void mergeEndBehindEdit(VmEntry end) {
+        catalog.vm(end.vm())
+                .filter(known -> end.state() != VmEntry.State.RUNNING && end.home().equals(end.at().host()))
+                .filter(known -> known.state() == VmEntry.State.RUNNING && known.at().equals(end.at()))
+                .filter(known -> !known.home().equals(end.home()))
+                .ifPresent(known -> catalog.merge(known.ended(end.state())));
     }
 
     /** The destination has taken the start order for this permit. */

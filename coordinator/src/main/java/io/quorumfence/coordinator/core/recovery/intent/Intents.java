@@ -150,8 +150,7 @@ public final class Intents {
                 one.request.withdraw(ApiRefusal.NO_AGENTS.code(), "the agents have not reported on it", nowNs);
             }
             one.request.refresh(nowNs);
-            boolean isDue = one.pursuit.hasBegun() || one.request.intent().hasEnded();
-            if (isDue && (!isCutOff || one.request.isDraft())) {
+            if (one.request.intent().hasEnded() || (one.pursuit.hasBegun() && !isCutOff)) {
                 one.request.confirm(reporting);
             }
             if (pursuedNs != nowNs) {

@@ -45,11 +45,13 @@ final class RequestedStop implements Pursuit {
         if (running.isEmpty() && pass.facts.isListed(vm) && !hasPermitOfRecovery(pass)) {
             objection = Optional.of("it is just starting or ending; try again in a moment");
         }
+        // A host that is off may have a later run that only its heartbeats hint at. The stop covers that too.
+        long run = running.map(VmEntry::run).orElseGet(() -> pass.catalog.newestStamp(vm));
         objection.ifPresentOrElse(
                 why -> request.block(why, pass.nowNs),
                 () -> request.accept(
                         request.asked,
-                        new Target(pass.catalog.lastRun(vm), running.isPresent(), List.of()),
+                        new Target(run, running.isPresent(), List.of()),
                         pass.nowNs));
     }
 
@@ -121,7 +123,8 @@ final class RequestedStop implements Pursuit {
             } else {
                 request.block("it has moved or was started again meanwhile; repeat the command", pass.nowNs);
             }
-        } else if (pass.runs(entry) && entry.run() == request.intent().target().run()) {
+        } else if (pass.runs(entry)
+                && (entry.run() == request.intent().target().run() || !request.intent().target().wasRunning())) {
             boolean destroys = request.asked.goal() == Goal.STOP;
             request.advances(objection(pass, entry).orElseGet(() -> "its guest is being shut down" + trouble(pass)));
             // The agent saves and logs each order that has another deadline.

@@ -202,8 +202,11 @@ public final class StoredDefinitions {
         List<LocalCopy> before = all();
         for (LocalCopy copy : before) {
             VmId vm = copy.vm();
-            boolean isEndOpen = scan.ended().containsKey(vm) && !ends.containsKey(vm);
-            if (!scan.stored().containsKey(vm) && !jobs.hasOvertaken(vm, scan) && !isEndOpen) {
+            // A start that comes to nothing must not hide an undefine.
+            boolean isOpen = scan.active().containsKey(vm)
+                    ? !scan.active().get(vm).settled()
+                    : scan.ended().containsKey(vm) && !ends.containsKey(vm);
+            if (!scan.stored().containsKey(vm) && !jobs.hasOvertaken(vm, scan) && !isOpen) {
                 copies.remove(vm);
                 if (!scan.active().containsKey(vm)) {
                     acts.undefined(vm, isDeletion(copy), out);
