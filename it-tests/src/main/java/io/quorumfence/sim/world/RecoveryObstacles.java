@@ -72,7 +72,7 @@ final class RecoveryObstacles {
                 .last(vm, change -> change.kind == Kind.RUN)
                 .filter(run -> !isEverywhere(run))
                 .filter(run -> !shown.equals(SimRecovery.NOT_LISTED)
-                        || destinations.stream().noneMatch(run::isKnownTo))
+                        || destinations.stream().noneMatch(host -> run.isKnownTo(host) && (run.isFedTo(host) || !run.isNameless[host.index])))
                 .isPresent();
     }
 

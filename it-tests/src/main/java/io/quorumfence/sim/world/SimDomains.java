@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VolumeFact;
@@ -208,7 +209,8 @@ public final class SimDomains implements VmEvents {
                 Kind.STOP,
                 host,
                 Objects.requireNonNull(live.get(vm)),
-                () -> host.boots == boot && !host.vms.isActive(vm));
+                // A destroy fails on a process in D state. Libvirt then gives the reason of whatever ends it later.
+                () -> host.boots == boot && !host.vms.isActive(vm) && host.vms.endOf(vm) == VmEntry.State.STOPPED);
     }
 
     @Override

@@ -64,13 +64,16 @@ final class SimHookQuestion {
         }));
     }
 
-    /** Asks each process that comes up within the deadline. */
+    /** Waits for an agent, as libvirt's start does. If that agent dies, its socket closes and the hook refuses. */
     private void ask(Function<SimRecoveryProcess, HostInput> question) {
         if (host.nowNs() - askedNs >= host.config.hook().deadline().toNanos()) {
             end(Optional.of("recovery has not answered the hook"));
         }
         SimRecoveryProcess running = recovery.agent(host).awake().orElse(null);
-        if (!isOver && running != null && running != asked) {
+        if (asked != null && asked != recovery.agent(host).present().orElse(null)) {
+            end(Optional.of("the agent has died before it answered the hook"));
+        }
+        if (!isOver && running != null && asked == null) {
             asked = running;
             running.tell(question.apply(running));
         }

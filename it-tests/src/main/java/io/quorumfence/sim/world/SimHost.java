@@ -330,6 +330,7 @@ public final class SimHost {
                 cell.time.after(offNs, () -> {
                     if (boots == boot) {
                         powerOn();
+                        cell.disturb(); // the fault lasts until now
                     }
                 });
             }

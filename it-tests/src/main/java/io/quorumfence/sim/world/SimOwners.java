@@ -165,7 +165,11 @@ public final class SimOwners {
         }
         recovery.domains(last.host).undefine(vm);
         cell.oracle.fates.stoppedByOwner(vm);
-        history.add(Kind.UNDEFINE, last.host, last.spec, () -> last.isNoticed() && !last.host.vms.isActive(vm))
+        // A restore that brings the definition back leaves no trace of the undefine in libvirt.
+        BooleanSupplier isVisible = () -> last.isNoticed()
+                && !last.host.vms.isActive(vm)
+                && recovery.domains(last.host).stored(vm).isEmpty();
+        history.add(Kind.UNDEFINE, last.host, last.spec, isVisible)
                         .leavesSpare =
                 cell.hosts().stream()
                         .anyMatch(host -> recovery.domains(host).stored(vm).equals(Optional.of(last.spec)));

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import java.util.Comparator;
 import io.quorumfence.agent.recovery.core.VmLookup;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
@@ -98,9 +99,10 @@ public final class SimRecovery {
         return planner;
     }
 
-    /** What {@code qf recovery} shows for the VM. */
+    /** What {@code qf recovery} shows for the VM, if possible through a coordinator that knows the cell. */
     public String outlook(VmId vm) {
         return planners.stream()
+                .sorted(Comparator.comparing(one -> !one.planner().isCurrent()))
                 .flatMap(planner -> planner.outlook(vm).stream())
                 .findFirst()
                 .orElse(NOT_LISTED);

@@ -37,6 +37,8 @@ final class VmChange {
     /** By host: it has read a beat that must have carried the mark. */
     final boolean[] isMarked;
 
+    /** By host: its files went back after the change, and no beat has named the VM to it since. */
+    final boolean[] isNameless;
     /** By host: since when it lacks the change that it had, because its files went back to a backup. */
     final long[] lostNs;
 
@@ -59,6 +61,7 @@ final class VmChange {
         visibleSinceNs = atNs;
         fedNs = new long[host.cell.size()];
         isMarked = new boolean[fedNs.length];
+        isNameless = new boolean[fedNs.length];
         Arrays.fill(fedNs, NEVER);
         lostNs = fedNs.clone();
     }

@@ -88,6 +88,7 @@ final class VmHistory {
                         && change.fedNs[author.index] <= begunNs
                         && begunNs < change.lostNs[author.index]
                         && (reader != author || isNamed.test(change.spec.vm()));
+                change.isNameless[reader.index] &= !(change.host == author && isNamed.test(change.spec.vm()));
             }
         }
     }
@@ -105,6 +106,7 @@ final class VmHistory {
         Stream.concat(changes.values().stream().flatMap(List::stream), optionalEdits.stream())
                 .forEach(change -> {
                     change.isMarked[host.index] = false;
+                    change.isNameless[host.index] = true;
                     if (change.isFedTo(host) || (change.host == host && !change.isNoticed())) {
                         change.lostNs[host.index] = cell.time.nowNs();
                     }
