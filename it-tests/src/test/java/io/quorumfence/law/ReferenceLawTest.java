@@ -13,6 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -34,9 +37,22 @@ class ReferenceLawTest {
     private static final Pattern DESCRIPTION = Pattern.compile("\\.description\\(\\s*\"([^\"]+)\"\\)");
     private static final Pattern TOP_KEY = Pattern.compile("(?m)^(\\w+):|^# (agentProperties|cephBlocklist):");
 
-    /** The help of an option that many commands have. The top of the page explains each once. */
-    private static final Pattern SHARED_OPTION =
+    /** The help of an option that the top of the page explains. */
+    private static final Pattern COMMON_OPTION =
             Pattern.compile("(?m)^ {6}--(?:cell=CELL|by=NAME|why=TEXT)\\b.*\n(?: {12,}\\S.*\n)*");
+
+    /** An option or parameter: its name, and its help with the lines that continue it. */
+    private static final Pattern OPTION =
+            Pattern.compile("(?m)^(?: {6}| {2}(?=-))((?:-\\S+, )*\\S+)(.*\n(?: {12,}\\S.*\n)*)");
+
+    private static final Pattern USAGE = Pattern.compile("(?m)^Usage: .*\n(?: {7,}\\S.*\n)*");
+
+    /** An option in brackets in a usage line, and its name. */
+    private static final Pattern OPTIONAL =
+            Pattern.compile(" \\[(-(?:[\\w-]|\\[no-])+)(?:[^\\[\\]]|\\[[^\\]]*])*](?:\\.{3})?");
+
+    /** The overview's lists of commands, each of which has a section of its own. */
+    private static final Pattern COMMAND_LISTS = Pattern.compile("(?s)Daily commands:.*?(?=Options of every command:)");
 
     @Test
     void commands(@TempDir Path agent) throws IOException {
@@ -57,15 +73,59 @@ class ReferenceLawTest {
                 .check("qf help failed");
 
         assertThat(help).contains("## qf cell apply");
+        String page = COMMON_OPTION
+                .matcher(COMMAND_LISTS.matcher(help).replaceFirst(""))
+                .replaceAll("");
         compare(
                 "docs/reference/commands.md",
                 "\n```text\n"
-                        + SHARED_OPTION
-                                .matcher(help)
-                                .replaceAll("")
-                                .strip()
-                                .replaceAll("\n+(## .*)\n", "\n```\n\n$1\n\n```text\n")
+                        + withEachOptionOnce(page).strip().replaceAll("\n+(## .*)\n", "\n```\n\n$1\n\n```text\n")
                         + "\n```\n");
+    }
+
+    /** Moves each option's most frequent help into one section, if three commands have it. Their usage names it. */
+    private static String withEachOptionOnce(String help) {
+        int firstCommand = help.indexOf("## ");
+        String commands = help.substring(firstCommand);
+        List<MatchResult> options = OPTION.matcher(commands).results().toList();
+        Map<String, Long> uses =
+                options.stream().collect(Collectors.groupingBy(ReferenceLawTest::words, Collectors.counting()));
+        Map<String, MatchResult> shared = options.stream()
+                .filter(option -> !option.group(2).isBlank() && uses.getOrDefault(words(option), 0L) > 2)
+                .collect(Collectors.toMap(
+                        option -> option.group(1),
+                        option -> option,
+                        BinaryOperator.maxBy(Comparator.comparing(option -> uses.getOrDefault(words(option), 0L))),
+                        TreeMap::new));
+        List<String> moved =
+                shared.values().stream().map(ReferenceLawTest::words).toList();
+        String rest = OPTION.matcher(commands)
+                .replaceAll(option -> option.group(2).isBlank() || moved.contains(words(option)) ? "" : "$0");
+        return help.substring(0, firstCommand)
+                + "## Shared options\n"
+                + joined(shared.values().stream()
+                        .map(option -> "%-22s %s\n".formatted(option.group(1), oneLine(option.group(2)))))
+                + joined(Stream.of(rest.split("(?m)(?=^## )")).map(ReferenceLawTest::withShortUsage));
+    }
+
+    private static String withShortUsage(String section) {
+        List<String> described = OPTION.matcher(section)
+                .results()
+                .flatMap(option -> Stream.of(option.group(1).split("[,= ]+")))
+                .toList();
+        return USAGE.matcher(section).replaceFirst(usage -> {
+            String line = OPTIONAL.matcher(oneLine(usage.group()).replace(", ", ","))
+                    .replaceAll(option -> described.contains(option.group(1)) ? "" : "$0");
+            return Matcher.quoteReplacement(line.replace("Usage: ", "") + "\n");
+        });
+    }
+
+    private static String words(MatchResult option) {
+        return oneLine(option.group());
+    }
+
+    private static String oneLine(String text) {
+        return text.strip().replaceAll("\\s+", " ");
     }
 
     @Test
@@ -133,7 +193,7 @@ class ReferenceLawTest {
                         METER.matcher(String.join("\n", SourceTree.lines(file))).results())
                 .map(ReferenceLawTest::meter)
                 .sorted();
-        return table(rows, "Metric", "Kind", "Meaning");
+        return table(rows, "Metric", "Meaning");
     }
 
     private static String meter(MatchResult meter) {
@@ -146,8 +206,9 @@ class ReferenceLawTest {
                 .results()
                 .map(label -> label.group(1))
                 .collect(Collectors.joining(",", "{", "}"));
-        String unit = meter.group(1).equals("Timer") ? "_seconds" : "";
-        return row("`" + name + unit + labels.replace("{}", "") + "`", meter.group(1), description.group(1));
+        boolean isTimer = meter.group(1).equals("Timer");
+        String series = "`" + name + (isTimer ? "_seconds" : "") + labels.replace("{}", "") + "`";
+        return row(series + (isTimer ? " (timer)" : ""), description.group(1));
     }
 
     private static String table(Stream<String> rows, String... heads) {
