@@ -17,8 +17,8 @@ final class FailuresPage {
         page = filled(page, "counts", defaultPairs(table).counts());
         page = filled(page, "faults", singles.all("Fault"));
         page = filled(page, "pairs", defaultPairs(table).harmful("Faults"));
-        page = filled(page, "reset", resetting.counts() + "\n" + resetting.harmful("Faults"));
-        return filled(page, "commands", commands.counts() + "\n" + commands.harmful("Command and fault"));
+        page = filled(page, "reset", resetting.counts());
+        return filled(page, "commands", commands.counts());
     }
 
     /** The pairs of faults on the default settings. */

@@ -29,9 +29,11 @@ final class Section {
         return results(heading, rows.stream());
     }
 
-    /** The pairs that cost more than either of their faults. */
+    /** The pairs that cost more than either of their faults in a cell of more than two hosts. */
     String harmful(String heading) {
-        return results(heading, rows.stream().filter(row -> layouts.stream().anyMatch(layout -> isWorse(row, layout))));
+        List<Layout> larger =
+                layouts.stream().filter(layout -> layout.hosts() > 2).toList();
+        return results(heading, rows.stream().filter(row -> larger.stream().anyMatch(layout -> isWorse(row, layout))));
     }
 
     String counts() {
