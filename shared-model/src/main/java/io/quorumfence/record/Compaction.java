@@ -1,6 +1,5 @@
 package io.quorumfence.record;
 
-import java.util.stream.IntStream;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
@@ -10,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Keeps the record below its ceiling: what has ended and binds nobody any more is dropped, oldest first. */
 final class Compaction {

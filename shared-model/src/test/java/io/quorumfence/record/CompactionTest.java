@@ -1,13 +1,5 @@
 package io.quorumfence.record;
 
-import io.quorumfence.model.HostId;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.SplittableRandom;
 import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
@@ -15,9 +7,17 @@ import static io.quorumfence.record.Story.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CompactionTest {
@@ -81,7 +81,8 @@ class CompactionTest {
             Stream.of("a", "b", "c", "d").filter(any -> random.nextInt(3) == 0).forEach(id -> gone.add(new HostId(id)));
             all.add(new GoneSet(epoch, gone));
             // A change may replace the epoch that it has just begun.
-            List<GoneSet> draft = Compaction.extend(kept, kept.get(kept.size() / 2).gone(), 4);
+            List<GoneSet> draft =
+                    Compaction.extend(kept, kept.get(kept.size() / 2).gone(), 4);
             kept = Compaction.extend(draft.subList(0, draft.size() - 1), gone, 4);
 
             assertThat(kept).hasSizeLessThanOrEqualTo(Compaction.EPOCHS);
@@ -93,7 +94,10 @@ class CompactionTest {
     }
 
     private static Set<Set<HostId>> setsFrom(long epoch, List<GoneSet> history) {
-        return history.stream().filter(set -> set.epoch() >= epoch).map(GoneSet::gone).collect(Collectors.toSet());
+        return history.stream()
+                .filter(set -> set.epoch() >= epoch)
+                .map(GoneSet::gone)
+                .collect(Collectors.toSet());
     }
 
     @Test

@@ -37,7 +37,11 @@ final class RecoveryObstacles {
             return when(namesRestoredHost(shown) || hasChangedUnwatched(), Limit.CHAIN_IN_DOUBT);
         }
         if (shown.startsWith("held definition-gone")) {
-            return when(namesRestoredHost(shown), Limit.CHAIN_IN_DOUBT);
+            // A migration that no agent has seen looks like an undefine on its source.
+            boolean hasLeftUnseen = recent.stream()
+                    .anyMatch(change -> change.kind == Kind.RUN && !change.isNoticed() && isStranded(change));
+            return when(namesRestoredHost(shown), Limit.CHAIN_IN_DOUBT)
+                    .or(() -> when(hasLeftUnseen, Limit.CATALOG_BEHIND));
         }
         if (shown.startsWith("held block-job")) {
             return when(recent.stream().anyMatch(this::isOpenJob), Limit.CHAIN_IN_DOUBT);
@@ -72,7 +76,9 @@ final class RecoveryObstacles {
                 .last(vm, change -> change.kind == Kind.RUN)
                 .filter(run -> !isEverywhere(run))
                 .filter(run -> !shown.equals(SimRecovery.NOT_LISTED)
-                        || destinations.stream().noneMatch(host -> run.isKnownTo(host) && (run.isFedTo(host) || !run.isNameless[host.index])))
+                        || destinations.stream()
+                                .noneMatch(host ->
+                                        run.isKnownTo(host) && (run.isFedTo(host) || !run.isNameless[host.index])))
                 .isPresent();
     }
 

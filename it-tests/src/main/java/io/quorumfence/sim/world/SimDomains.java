@@ -1,8 +1,8 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VolumeFact;
 import io.quorumfence.sim.world.VmChange.Kind;
 import java.util.EnumMap;

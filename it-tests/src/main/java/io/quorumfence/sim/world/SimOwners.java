@@ -169,10 +169,8 @@ public final class SimOwners {
         BooleanSupplier isVisible = () -> last.isNoticed()
                 && !last.host.vms.isActive(vm)
                 && recovery.domains(last.host).stored(vm).isEmpty();
-        history.add(Kind.UNDEFINE, last.host, last.spec, isVisible)
-                        .leavesSpare =
-                cell.hosts().stream()
-                        .anyMatch(host -> recovery.domains(host).stored(vm).equals(Optional.of(last.spec)));
+        history.add(Kind.UNDEFINE, last.host, last.spec, isVisible).leavesSpare = cell.hosts().stream()
+                .anyMatch(host -> recovery.domains(host).stored(vm).equals(Optional.of(last.spec)));
         return true;
     }
 

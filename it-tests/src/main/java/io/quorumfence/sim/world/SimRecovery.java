@@ -1,6 +1,5 @@
 package io.quorumfence.sim.world;
 
-import java.util.Comparator;
 import io.quorumfence.agent.recovery.core.VmLookup;
 import io.quorumfence.agent.recovery.core.step.HostInput;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
@@ -11,6 +10,7 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmIntent;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
 
 /**
@@ -41,6 +42,8 @@ public final class IntentBook {
 
     private final Map<String, Row> rows = new LinkedHashMap<>();
     private final Map<VmId, VmIntent> latest = new HashMap<>();
+    /** Each VM's latest intent that has succeeded. One that fails afterwards does not undo it. */
+    private final Map<VmId, VmIntent> done = new HashMap<>();
 
     /** Returns whether that has changed this replica. The change then gets the next number of the sequence. */
     public boolean merge(Aged news, LongSupplier sequence, long nowNs) {
@@ -57,7 +60,11 @@ public final class IntentBook {
         }
         long acceptedNs = old == null ? nowNs - TimeUnit.MILLISECONDS.toNanos(news.ageMs) : old.acceptedNs;
         rows.put(intent.id(), new Row(intent, acceptedNs, sequence.getAsLong()));
-        latest.merge(intent.vm(), intent, (known, any) -> VmIntent.LATER.compare(known, intent) > 0 ? known : intent);
+        BinaryOperator<VmIntent> later = (known, any) -> VmIntent.LATER.compare(known, intent) > 0 ? known : intent;
+        latest.merge(intent.vm(), intent, later);
+        if (intent.stage() == VmIntent.Stage.DONE) {
+            done.merge(intent.vm(), intent, later);
+        }
         return true;
     }
 
@@ -71,6 +78,7 @@ public final class IntentBook {
     private void drop(Row row) {
         rows.remove(row.intent.id());
         latest.remove(row.intent.vm(), row.intent);
+        done.remove(row.intent.vm(), row.intent);
     }
 
     /** In the order in which this replica first heard of them. */
@@ -100,21 +108,16 @@ public final class IntentBook {
 
     /** Whether an operator has stopped this run, or is doing so. The catalog may have lost that with the VM's host. */
     public boolean stops(VmId vm, long run, long nowNs) {
-        return latest(vm)
-                .filter(intent -> intent.stage() == VmIntent.Stage.DONE)
-                .or(() -> inForce(vm, nowNs))
-                .filter(intent ->
-                        intent.goal().stops() && run <= intent.target().run())
-                .isPresent();
+        return inForce(vm, nowNs).map(intent -> isStopOf(intent, run)).orElseGet(() -> hasStopped(vm, run));
     }
 
     /** Whether that stop has succeeded. */
     public boolean hasStopped(VmId vm, long run) {
-        return latest(vm)
-                .filter(intent -> intent.stage() == VmIntent.Stage.DONE
-                        && intent.goal().stops()
-                        && run <= intent.target().run())
-                .isPresent();
+        return done.containsKey(vm) && isStopOf(done.get(vm), run);
+    }
+
+    private static boolean isStopOf(VmIntent intent, long run) {
+        return intent.goal().stops() && run <= intent.target().run();
     }
 
     /** Why the agent must not follow the order. Its coordinator may not have heard the latest. */

@@ -71,6 +71,17 @@ class IntentBookTest {
     }
 
     @Test
+    void aLaterStartLiftsAStopOnlyUntilItFails() {
+        merge(intent(VM, 1, Goal.STOP, Stage.DONE), 0);
+        merge(intent(VM, 2, Goal.START, Stage.OPEN), 0);
+        assertThat(book.stops(VM, RUN, 0)).isFalse();
+
+        merge(intent(VM, 2, Goal.START, Stage.FAILED), 0);
+        assertThat(book.stops(VM, RUN, 0)).isTrue();
+        assertThat(book.hasStopped(VM, RUN)).isTrue();
+    }
+
+    @Test
     void aFailedStopBarsNoFailover() {
         merge(intent(VM, 1, Goal.SHUT_DOWN, Stage.FAILED), 0);
         assertThat(book.objection(new RecoveryCalls.Start(VM, RUN, 1), 0)).isEmpty();

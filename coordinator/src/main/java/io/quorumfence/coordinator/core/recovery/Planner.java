@@ -107,8 +107,9 @@ public final class Planner {
 
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
         List<VmEntry> entries = report.feed().changes().vms();
-        List<VmEntry> before =
-                entries.stream().flatMap(entry -> catalog.vm(entry.vm()).stream()).toList();
+        List<VmEntry> before = entries.stream()
+                .flatMap(entry -> catalog.vm(entry.vm()).stream())
+                .toList();
         catalog.merge(report.feed().changes());
         entries.forEach(this::mergeBehindEnd);
         Stream.concat(before.stream(), entries.stream()).forEach(this::mergeEndBehindEdit);
@@ -164,8 +165,10 @@ public final class Planner {
      */
     private void mergeEndBehindEdit(VmEntry end) {
         catalog.vm(end.vm())
-                .filter(known -> end.state() != VmEntry.State.RUNNING && end.home().equals(end.at().host()))
-                .filter(known -> known.state() == VmEntry.State.RUNNING && known.at().equals(end.at()))
+                .filter(known -> end.state() != VmEntry.State.RUNNING
+                        && end.home().equals(end.at().host()))
+                .filter(known ->
+                        known.state() == VmEntry.State.RUNNING && known.at().equals(end.at()))
                 .filter(known -> !known.home().equals(end.home()))
                 .ifPresent(known -> catalog.merge(known.ended(end.state())));
     }

@@ -49,10 +49,7 @@ final class RequestedStop implements Pursuit {
         long run = running.map(VmEntry::run).orElseGet(() -> pass.catalog.newestStamp(vm));
         objection.ifPresentOrElse(
                 why -> request.block(why, pass.nowNs),
-                () -> request.accept(
-                        request.asked,
-                        new Target(run, running.isPresent(), List.of()),
-                        pass.nowNs));
+                () -> request.accept(request.asked, new Target(run, running.isPresent(), List.of()), pass.nowNs));
     }
 
     private Optional<String> objection(Pass pass, VmEntry entry) {
@@ -124,7 +121,8 @@ final class RequestedStop implements Pursuit {
                 request.block("it has moved or was started again meanwhile; repeat the command", pass.nowNs);
             }
         } else if (pass.runs(entry)
-                && (entry.run() == request.intent().target().run() || !request.intent().target().wasRunning())) {
+                && (entry.run() == request.intent().target().run()
+                        || !request.intent().target().wasRunning())) {
             boolean destroys = request.asked.goal() == Goal.STOP;
             request.advances(objection(pass, entry).orElseGet(() -> "its guest is being shut down" + trouble(pass)));
             // The agent saves and logs each order that has another deadline.
