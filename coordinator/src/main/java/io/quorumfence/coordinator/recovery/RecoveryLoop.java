@@ -174,7 +174,7 @@ public final class RecoveryLoop implements GateListener {
     /** Takes a stopped VM out of the catalog. One agent is enough. */
     public Future<?> discard(VmId vm) {
         RecoveryCalls.Run run = new RecoveryCalls.Run(vm, planner.catalog().lastRun(vm));
-        Future<Receipt> done = Future.failedFuture(ONLY_OLDER);
+        Future<Receipt> done = noTaker();
         for (HostId host : planner.reporting()) {
             done = done.recover(cause -> call(host, InventoryCalls.DISCARD, run, Receipt.class)
                     .compose(receipt -> receipt.accepted()
@@ -184,13 +184,17 @@ public final class RecoveryLoop implements GateListener {
         return done;
     }
 
+    private Future<Receipt> noTaker() {
+        return Future.failedFuture(planner.reporting().isEmpty() ? "no agent answers" : ONLY_OLDER);
+    }
+
     private RecoveryCalls.Run latestRun(VmId vm) {
         return new RecoveryCalls.Run(vm, planner.catalog().lastRun(vm));
     }
 
     /** Each agent that took the edit would publish a run of its own, so the next is asked only if one fails. */
     private Future<?> replace(RecoveryCalls.Run run, Function<RecoveryCalls.Run, RecoveryCalls.Edit> edit) {
-        Future<Receipt> receipt = Future.failedFuture(ONLY_OLDER);
+        Future<Receipt> receipt = noTaker();
         // Only the host that has lost a VM's first run can tell that no definition of it is left.
         List<HostId> hosts = run.run() == 0
                 ? planner.catalog().latestChange(run.vm()).map(Catalog.Change::by).stream()
@@ -246,7 +250,7 @@ public final class RecoveryLoop implements GateListener {
             return edit(new RecoveryCalls.Edit(edit.policies(), edit.drains(), edit.retries()));
         }
         if (agents.isEmpty()) {
-            return Future.failedFuture(planner.reporting().isEmpty() ? "no agent answers" : ONLY_OLDER);
+            return noTaker();
         }
         List<Future<Receipt>> receipts = agents.stream()
                 .map(host -> call(host, RecoveryCalls.EDIT, planner.editFor(host, edit), Receipt.class))

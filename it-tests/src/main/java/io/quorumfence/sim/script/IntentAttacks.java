@@ -57,6 +57,10 @@ final class IntentAttacks {
                         "a coordinator loses all agents just before a stop",
                         IntentAttacks::withoutAgents),
                 attack(
+                        "migration-repeated-elsewhere",
+                        "an open migration is asked for again through another coordinator",
+                        IntentAttacks::repeatedMigration),
+                attack(
                         "old-shutdown-later-virsh",
                         "an owner restarts a VM whose guest ignores a shutdown",
                         IntentAttacks::oldShutdown),
@@ -152,6 +156,15 @@ final class IntentAttacks {
         all.faults.heal();
         cell.run(20_000);
         must(cell.runs(VM), "the stop is carried out after its deadline");
+    }
+
+    private void repeatedMigration() {
+        recovery.links.setupNs = 5_000 * SimCell.MILLI;
+        Command migration = accepted(first, Goal.MIGRATE, cell.h(2).id);
+        cell.run(2_000);
+        Command again = accepted(second, Goal.MIGRATE, cell.h(2).id);
+        mustEnd(again, DONE, 60_000);
+        mustEnd(migration, DONE, 5_000);
     }
 
     private void oldShutdown() {

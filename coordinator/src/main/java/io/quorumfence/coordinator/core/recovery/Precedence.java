@@ -39,7 +39,6 @@ final class Precedence {
                 Restarts::decide,
                 when(Drains::isDue, new Decision.Leave(Decision.Cause.MAINTENANCE)),
                 when(Evacuations::isDue, new Decision.Leave(Decision.Cause.DEGRADED_HOST)),
-                when(returns::isRequested, new Decision.Leave(Decision.Cause.REQUEST)),
                 when(returns::isDue, new Decision.Leave(Decision.Cause.RETURN)));
     }
 

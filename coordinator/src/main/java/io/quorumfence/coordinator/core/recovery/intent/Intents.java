@@ -63,7 +63,7 @@ public final class Intents {
         Optional<Request> last =
                 latest(vm, nowNs).filter(request -> request.intent().stage() == Stage.OPEN);
         // An owner may have started the VM again since the last stop, so a stop is always new.
-        if (last.filter(request -> request.asked.equals(wish) && !wish.goal().stops())
+        if (last.filter(request -> request.fulfils(wish) && !wish.goal().stops())
                 .isPresent()) {
             return last.get();
         }

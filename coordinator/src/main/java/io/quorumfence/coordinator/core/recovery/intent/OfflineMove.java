@@ -18,7 +18,6 @@ import io.quorumfence.model.recovery.VmIntent.Wish;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Moves the definition of a stopped VM. The destination takes it from its catalog, so the source may be dead. */
@@ -50,8 +49,9 @@ final class OfflineMove implements Pursuit {
             request.withdraw(NOT_STOPPED, pass.nowNs);
             return;
         }
-        if (pass.facts.host(destination()).health() == CellFacts.Health.GONE) {
-            request.withdraw(destination() + " has failed before it confirmed the definition; see qf vms", pass.nowNs);
+        if (pass.facts.host(request.destination()).health() == CellFacts.Health.GONE) {
+            request.withdraw(
+                    request.destination() + " has failed before it confirmed the definition; see qf vms", pass.nowNs);
         }
         inquiry.refusal().ifPresent(why -> request.withdraw(why, pass.nowNs));
         inquiry.copy(pass.catalog).filter(any -> request.isAccepted()).ifPresent(inquiry::deliver);
@@ -65,20 +65,17 @@ final class OfflineMove implements Pursuit {
 
     @Override
     public String overdue(Pass pass) {
-        return "it has not moved within a minute: " + destination() + " has not confirmed the definition; see qf vms";
-    }
-
-    private HostId destination() {
-        return Objects.requireNonNull(request.intent().wish().host());
+        return "it has not moved within a minute: " + request.destination()
+                + " has not confirmed the definition; see qf vms";
     }
 
     /** The destination forgets its answer while no coordinator asks. */
     private boolean hasArrived(Pass pass) {
-        InventoryCalls.Answer answer = inquiry.answers.get(destination());
+        InventoryCalls.Answer answer = inquiry.answers.get(request.destination());
         return (answer != null && answer.received())
                 || (inquiry.copy(pass.catalog).isEmpty()
                         && pass.catalog.latestCopies(vm).stream()
-                                .anyMatch(copy -> copy.host().equals(destination())));
+                                .anyMatch(copy -> copy.host().equals(request.destination())));
     }
 
     @Override
@@ -97,7 +94,7 @@ final class OfflineMove implements Pursuit {
                 holders.isEmpty() ? "" : "the old definition is still to be removed from " + Phrases.some(holders);
         if (holders.stream().noneMatch(pass.reports::containsKey)
                 || request.staysBlocked(left, Request.SETTLE_NS, pass.nowNs)) {
-            request.succeed(destination(), left, pass.nowNs);
+            request.succeed(request.destination(), left, pass.nowNs);
         }
     }
 

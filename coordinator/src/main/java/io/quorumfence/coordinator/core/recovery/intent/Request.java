@@ -14,6 +14,7 @@ import io.quorumfence.model.recovery.VmIntent.Result;
 import io.quorumfence.model.recovery.VmIntent.Stage;
 import io.quorumfence.model.recovery.VmIntent.Target;
 import io.quorumfence.model.recovery.VmIntent.Wish;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +87,21 @@ public final class Request {
 
     public boolean isDraft() {
         return isDraft;
+    }
+
+    /** Other coordinators know a migration only as it was accepted, with its source and destination. */
+    boolean fulfils(Wish wish) {
+        boolean isSameMigration = !isDraft
+                && intent.goal() == VmIntent.Goal.MIGRATE
+                && wish.goal() == VmIntent.Goal.MIGRATE
+                && wish.from() == null
+                && wish.allows(destination());
+        return asked.equals(wish) || isSameMigration;
+    }
+
+    /** Of an accepted migration or move. */
+    HostId destination() {
+        return Objects.requireNonNull(intent.wish().host());
     }
 
     /** Takes what other coordinators have made of it. */

@@ -105,10 +105,10 @@ final class RequestedMigration implements Pursuit {
     public void check(Pass pass) {
         boolean hasArrived = pass.catalog
                 .vm(request.vm)
-                .filter(entry -> pass.runs(entry) && entry.at().host().equals(destination()))
+                .filter(entry -> pass.runs(entry) && entry.at().host().equals(request.destination()))
                 .isPresent();
         if (hasArrived && isAssigned(pass) && group(pass).noneMatch(entry -> isDue(pass, entry))) {
-            request.succeed(destination(), "", pass.nowNs);
+            request.succeed(request.destination(), "", pass.nowNs);
         }
     }
 
@@ -128,8 +128,8 @@ final class RequestedMigration implements Pursuit {
             request.block("it was stopped or moved elsewhere meanwhile", pass.nowNs);
             return;
         }
-        if (pass.facts.removed().contains(destination())) {
-            request.withdraw(destination() + " was removed from the cell", pass.nowNs);
+        if (pass.facts.removed().contains(request.destination())) {
+            request.withdraw(request.destination() + " was removed from the cell", pass.nowNs);
             return;
         }
         // A host that has rebooted and cannot join leaves its VMs in the catalog as running.
@@ -139,7 +139,7 @@ final class RequestedMigration implements Pursuit {
             return;
         }
         returns.outlooks().stream()
-                .filter(vm -> vm.home().equals(destination())
+                .filter(vm -> vm.home().equals(request.destination())
                         && due.stream()
                                 .anyMatch(entry -> entry.vm().equals(vm.entry().vm())))
                 .min(Comparator.comparing(ReturnOutlook::state))
@@ -153,7 +153,7 @@ final class RequestedMigration implements Pursuit {
         // Without its source's report, only the destination's list shows a migration.
         boolean mayBeMigrating = !pass.reports.containsKey(entry.at().host())
                 && !pass.facts.mayBeDown(entry)
-                && pass.facts.host(destination()).vms().contains(entry.vm());
+                && pass.facts.host(request.destination()).vms().contains(entry.vm());
         if (vm.state() == ReturnOutlook.State.RETURNING || mayBeMigrating) {
             request.advances(vm.detail());
         } else {
@@ -171,7 +171,7 @@ final class RequestedMigration implements Pursuit {
                                 .isEmpty())
                 .toList();
         due.forEach(entry -> pass.unassigned.add(entry.vm()));
-        if (group(pass).anyMatch(entry -> destination().equals(pass.migrations.get(entry.vm())))) {
+        if (group(pass).anyMatch(entry -> request.destination().equals(pass.migrations.get(entry.vm())))) {
             return false;
         }
         if (!due.isEmpty()) {
@@ -197,15 +197,11 @@ final class RequestedMigration implements Pursuit {
     private boolean isDue(Pass pass, VmEntry entry) {
         VmOrigin origin = pass.catalog.origin(entry);
         return origin.hasAssignedHome()
-                && origin.awayFrom(entry).stream().anyMatch(home -> home.host().equals(destination()));
+                && origin.awayFrom(entry).stream().anyMatch(home -> home.host().equals(request.destination()));
     }
 
     private Stream<VmEntry> group(Pass pass) {
         return Stream.concat(Stream.of(request.vm), request.intent().target().partners().stream())
                 .flatMap(vm -> pass.catalog.vm(vm).stream());
-    }
-
-    private HostId destination() {
-        return Objects.requireNonNull(request.intent().wish().host());
     }
 }

@@ -63,10 +63,7 @@ final class RequestedStart implements Pursuit {
                     .map(stop -> stop.wish().deadlineMs())
                     .orElse(0L);
             // The owner can still stop it on a suspected host, and this intent must not undo that.
-            boolean mayRun = pass.catalog
-                    .vm(vm)
-                    .filter(entry -> entry.state() == VmEntry.State.RUNNING && !pass.facts.isDown(entry))
-                    .isPresent();
+            boolean mayRun = pass.catalog.vm(vm).filter(pass::runs).isPresent();
             request.accept(
                     new Wish(
                             asked.goal(),

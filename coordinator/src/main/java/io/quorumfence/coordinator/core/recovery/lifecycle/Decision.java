@@ -36,11 +36,12 @@ public sealed interface Decision {
     /** Why a VM stops or leaves. */
     enum Cause {
         CELL_SHUTDOWN,
-        /** An operator's command or a balance. */
+        /** An operator's command. */
         REQUEST,
         /** Its host is drained, or shuts down. */
         MAINTENANCE,
         DEGRADED_HOST,
+        /** It is due on another host: one that it has left, or one that an operator or a balance has named. */
         RETURN
     }
 }

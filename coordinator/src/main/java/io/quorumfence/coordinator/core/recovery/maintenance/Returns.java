@@ -58,10 +58,6 @@ public final class Returns {
                 .allMatch(vm -> vm.state() == State.STAYS && settings.moves().returnVms() != ReturnVms.ALWAYS);
     }
 
-    public boolean isRequested(Pass pass, VmEntry entry) {
-        return isDue(pass, entry) && isOwnersChoice(pass, entry);
-    }
-
     public boolean isDue(Pass pass, VmEntry entry) {
         return !pass.catalog.origin(entry).homes().isEmpty()
                 && pass.runs(entry)
