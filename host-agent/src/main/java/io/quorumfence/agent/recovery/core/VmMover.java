@@ -35,6 +35,9 @@ public final class VmMover {
     private final HostChecks checks;
     private final HostShutdown shutdown;
     private final Map<VmId, MigrationSupervisor> supervisors = new TreeMap<>();
+    /** The run for which each order was accepted. It is unknown for an adopted migration. */
+    private final Map<VmId, VmEntry.Location> runs = new TreeMap<>();
+
     private final LinkRates rates = new LinkRates();
     private MigrationReport surveyed = MigrationReport.EMPTY;
 
@@ -76,6 +79,7 @@ public final class VmMover {
                 || jobs.migrating.putIfAbsent(order.vm(), order) != null) {
             return new Receipt(false, "migrations are under way");
         }
+        runs.put(order.vm(), here(order).orElseThrow().entry().at());
         return Receipt.ACCEPTED;
     }
 
@@ -85,6 +89,11 @@ public final class VmMover {
                 .flatMap(known -> known.entry().failures().stream())
                 .anyMatch(failure -> failure.host().equals(order.destination())
                         && failure.abort().isPresent());
+    }
+
+    /** Whether the run that the order was given for goes on here. An owner's later run is not the order's. */
+    public boolean isCurrent(Migrate order) {
+        return here(order).isPresent();
     }
 
     /** Publishes the VM's origin, and its extras for the destination. */
@@ -180,8 +189,7 @@ public final class VmMover {
         }
         catalog.find(order.vm())
                 .ifPresent(known -> checks.left(known.entry().profile().needs(), nowNs));
-        supervisors.remove(order.vm());
-        jobs.ended(order.vm(), nowNs);
+        forget(order.vm(), nowNs);
     }
 
     /** Ends a migration that was aborted. If {@link #supervise} asked for that, its reason counts instead. */
@@ -200,8 +208,13 @@ public final class VmMover {
         here(order)
                 .map(Bundle.Vm::entry)
                 .ifPresent(entry -> catalog.noteMove(entry, entry.at().host(), shutdown.hasBegun()));
-        supervisors.remove(order.vm());
-        jobs.ended(order.vm(), nowNs);
+        forget(order.vm(), nowNs);
+    }
+
+    private void forget(VmId vm, long nowNs) {
+        runs.remove(vm);
+        supervisors.remove(vm);
+        jobs.ended(vm, nowNs);
     }
 
     private List<MigrationReport.Transfer> transfers(long nowMs) {
@@ -223,6 +236,9 @@ public final class VmMover {
     }
 
     private Optional<Bundle.Vm> here(Migrate order) {
-        return catalog.find(order.vm()).filter(known -> tracker.runsHere(known.entry()));
+        VmEntry.Location run = runs.get(order.vm());
+        return catalog.find(order.vm())
+                .filter(known -> tracker.runsHere(known.entry())
+                        && (run == null || run.equals(known.entry().at())));
     }
 }

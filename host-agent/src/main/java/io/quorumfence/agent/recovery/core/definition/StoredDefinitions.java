@@ -325,12 +325,20 @@ public final class StoredDefinitions {
             note(copy.with(new Lineage(lineage.base(), lineage.earlier(), true)));
         } else if (verdict.is(Finding.BEHIND)) {
             catalog.keepLoss(vm);
-        } else if (verdict.is(Finding.OUTDATED) && !(mayBeLatest(vm) && mayStay(vm, scan))) {
+        } else if (verdict.is(Finding.OUTDATED) && !hasArrivedUnseen(vm) && !(mayBeLatest(vm) && mayStay(vm, scan))) {
             VmEntry entry = catalog.entries().vm(vm).orElse(null);
             if (entry == null || stored.saved() || judge.isDisplaced(copy) || !keep(copy, entry, scan.cell(), out)) {
                 out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), verdict.why()));
             }
         }
+    }
+
+    /** The VM has migrated here and ended before an agent described it, so it may have changed its disks here. */
+    private boolean hasArrivedUnseen(VmId vm) {
+        return catalog.entries()
+                .vm(vm)
+                .filter(entry -> entry.awaitsDestination() && entry.at().host().equals(self))
+                .isPresent();
     }
 
     /** A host that lacked the VM's last run may have forgotten it, and left no definition that is known to be newer. */

@@ -66,7 +66,9 @@ final class Migration {
 
     private void require(BooleanSupplier condition, String otherwise, Runnable then) {
         agenda.await(condition, HANDOVER_NS, () -> {
-            Optional<String> why = HostRecovery.whyDisabled(agenda);
+            Optional<String> why = mover.isCurrent(order)
+                    ? HostRecovery.whyDisabled(agenda)
+                    : Optional.of("it has ended or was started again");
             if (why.isEmpty() && condition.getAsBoolean()) {
                 then.run();
             } else {
