@@ -9,6 +9,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -178,7 +179,15 @@ public final class SimGuests {
         long nowNs = cell.time.nowNs();
         for (VmEntry other : known.dependencies().of(vm)) {
             Guest first = guest(other.vm());
+            // A VM whose whole run no agent has seen is in the catalog as stopped, and nobody waits for that.
+            boolean ranUnseen = hostOf(other.vm()).isEmpty()
+                    && Objects.requireNonNull(cell.recovery)
+                            .history
+                            .last(other.vm(), change -> change.kind == VmChange.Kind.RUN)
+                            .filter(run -> !run.isNoticed())
+                            .isPresent();
             if (!first.isInDoubt
+                    && !(ranUnseen && other.state() == VmEntry.State.STOPPED)
                     && nowNs - first.ignoredNs > POLL_NS
                     && nowNs - first.readyNs > NEWS_NS
                     && nowNs - guest(vm).ranNs < orderWaitNs(vm) / 10 * 9) {

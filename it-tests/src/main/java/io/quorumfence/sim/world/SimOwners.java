@@ -111,6 +111,7 @@ public final class SimOwners {
                 () -> last.host == host || recovery.agent(host).considersDead(last.host);
         boolean counts = isDown(vm)
                 && isSeenDown.getAsBoolean()
+                && !movedOn.contains(last)
                 && (last.host == host
                         || (last.isFedTo(host)
                                 && !last.endsTheWish()

@@ -13,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class Catalog {
     /** The most VMs, policies or origins in a {@link #page}, beside the running VMs that the first one adds. */
     public static final int PAGE_ROWS = 500;
+
+    private static final VmId NO_VM = new VmId(new UUID(0, 0));
 
     private final CatalogTable.Sequence sequence = new CatalogTable.Sequence();
     private final CatalogTable<VmId, VmEntry> vms = new CatalogTable<>(sequence, VmEntry::vm, VmEntry.ORDER);
@@ -158,6 +161,11 @@ public final class Catalog {
 
         public long stamp() {
             return Math.max(run, edit);
+        }
+
+        /** An agent before 0.6 reads a beat's settled stamp as a change of the nil UUID, and passes it on. */
+        boolean namesVm() {
+            return !vm.equals(NO_VM);
         }
     }
 
@@ -416,7 +424,9 @@ public final class Catalog {
     }
 
     public void merge(Sync sync) {
-        sync.announced().stream().filter(change -> !tombstones.isOver(change)).forEach(this::merge);
+        sync.announced().stream()
+                .filter(change -> change.namesVm() && !tombstones.isOver(change))
+                .forEach(this::merge);
         sync.reached().forEach(reached::merge);
         sync.omitted().forEach(omitted::merge);
         Optional.ofNullable(sync.spread()).ifPresent(all -> all.forEach(spread::merge));

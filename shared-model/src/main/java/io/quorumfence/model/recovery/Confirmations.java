@@ -7,13 +7,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Predicate;
 
 /** Whose changes each agent has, by that agent's own feed. Not thread-safe. */
 public final class Confirmations {
-    /** An agent before 0.6 reads a beat's settled stamp as a change of this VM, and passes it on. */
-    private static final VmId NO_VM = new VmId(new UUID(0, 0));
 
     private final Map<HostId, Map<HostId, Long>> reached = new HashMap<>();
     private final Set<HostId> older = new HashSet<>();
@@ -44,7 +41,7 @@ public final class Confirmations {
     /** An agent feeds a change of its own together with the entry, unless it only knows of it from its old beat. */
     private void noteLosses(HostId from, Catalog.Changes changes, Catalog.Sync sync) {
         sync.announced().stream()
-                .filter(change -> change.by().equals(from))
+                .filter(change -> change.by().equals(from) && change.namesVm())
                 // A restored agent names the older change that its files have.
                 .forEach(
                         change -> lost.merge(change.vm(), change, (old, now) -> old.stamp() > now.stamp() ? old : now));
@@ -69,9 +66,7 @@ public final class Confirmations {
 
     /** The changes for which {@link #isLost} holds. */
     public List<Catalog.Change> lost() {
-        return lost.values().stream()
-                .filter(change -> !change.vm().equals(NO_VM))
-                .toList();
+        return List.copyOf(lost.values());
     }
 
     /** The stamp up to which the reader has all changes of the author. */

@@ -22,6 +22,7 @@ import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmFailure.Kind;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.model.recovery.VmIntent.Result;
 import io.quorumfence.model.recovery.VmIntent.Stage;
 import io.quorumfence.model.recovery.VmIntent.Target;
@@ -210,6 +211,19 @@ final class RequestedStart implements Pursuit {
 
     @Override
     public boolean settle(Pass pass) {
+        // The start that has replaced this one fulfils it too, and all coordinators must say the same.
+        VmIntent later = book.latest(vm).orElse(request.intent());
+        if (later.goal() == VmIntent.Goal.START
+                && !later.id().equals(request.intent().id())) {
+            HostId place = later.result().host();
+            if (place != null && request.asked.allows(place)) {
+                request.succeed(place, later.result().detail(), pass.nowNs);
+                return false;
+            }
+            if (!later.hasEnded() && request.leftMs(pass.nowNs) > 0) {
+                return false;
+            }
+        }
         Optional<HostId> host = request.mayStart(pass, false);
         if (host.isPresent() && request.leftMs(pass.nowNs) < 0 && request.hasTakenEffect(pass.nowNs)) {
 

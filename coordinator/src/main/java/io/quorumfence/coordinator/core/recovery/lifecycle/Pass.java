@@ -334,7 +334,14 @@ public final class Pass {
 
     /** Names the VMs of a lost or drained host whose present run its agent has not published. */
     public void showUnknown(HostId host) {
-        facts.host(host).vms().stream()
+        // The last beat of a host that was shut down lists no VM, but still names the runs that a peer lacks.
+        Stream<VmId> named = catalog.latestChanges(host).stream()
+                .filter(change -> change.run() > catalog.lastRun(change.vm())
+                        && facts.host(host).health() == CellFacts.Health.GONE
+                        && !facts.removed().contains(host)
+                        && !facts.isListed(change.vm()))
+                .map(Catalog.Change::vm);
+        Stream.concat(facts.host(host).vms().stream(), named)
                 .filter(vm -> !facts.ignored().contains(vm)
                         && !outlooks.containsKey(vm)
                         && catalog.vm(vm)

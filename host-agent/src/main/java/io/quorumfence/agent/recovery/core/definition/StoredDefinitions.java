@@ -325,7 +325,7 @@ public final class StoredDefinitions {
             note(copy.with(new Lineage(lineage.base(), lineage.earlier(), true)));
         } else if (verdict.is(Finding.BEHIND)) {
             catalog.keepLoss(vm);
-        } else if (verdict.is(Finding.OUTDATED) && !hasArrivedUnseen(vm) && !(mayBeLatest(vm) && mayStay(vm, scan))) {
+        } else if (verdict.is(Finding.OUTDATED) && !mayBeLatest(vm, stored, scan.cell())) {
             VmEntry entry = catalog.entries().vm(vm).orElse(null);
             if (entry == null || stored.saved() || judge.isDisplaced(copy) || !keep(copy, entry, scan.cell(), out)) {
                 out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), verdict.why()));
@@ -333,31 +333,28 @@ public final class StoredDefinitions {
         }
     }
 
-    /** The VM has migrated here and ended before an agent described it, so it may have changed its disks here. */
-    private boolean hasArrivedUnseen(VmId vm) {
-        return catalog.entries()
-                .vm(vm)
-                .filter(entry -> entry.awaitsDestination() && entry.at().host().equals(self))
-                .isPresent();
-    }
-
-    /** A host that lacked the VM's last run may have forgotten it, and left no definition that is known to be newer. */
-    private boolean mayBeLatest(VmId vm) {
-        return catalog.entries()
-                .vm(vm)
-                .filter(entry -> entry.state() == State.STOPPED && entry.machine() == null)
-                .filter(entry -> catalog.entries().stored(vm).copies().stream()
-                        .filter(copy -> copy.run() == entry.run())
-                        .allMatch(copy -> copy.machine().isHeldFor(Machine.Hold.BEHIND)))
-                .isPresent();
-    }
-
-    /** Without a hook, an old definition could be started. That of the host whose change was missed is not old. */
-    private boolean mayStay(VmId vm, Scan scan) {
-        return scan.cell().hookEnforces()
-                || catalog.entries().usableCopies(vm).stream()
-                        .anyMatch(copy -> Machine.Hold.missedFrom(self)
-                                .equals(copy.machine().hold()));
+    /** Whether a definition that the catalog has passed over may be the only one of the VM's last run. */
+    private boolean mayBeLatest(VmId vm, Stored stored, Scan.Cell cell) {
+        VmEntry entry = catalog.entries().vm(vm).orElse(null);
+        if (entry == null || entry.state() != State.STOPPED || entry.machine() != null) {
+            // The VM may have migrated here, changed its disks and ended before an agent described it.
+            return entry != null
+                    && entry.awaitsDestination()
+                    && entry.at().host().equals(self);
+        }
+        // A host that lacked the VM's last run may have forgotten it.
+        List<Machine> left = catalog.entries().stored(vm).copies().stream()
+                .filter(copy -> copy.run() == entry.run())
+                .map(StoredVm.Copy::machine)
+                .toList();
+        boolean isEqual = catalog.entries().latestCopies(vm).stream()
+                .anyMatch(copy -> copy.digest().equals(stored.digest()));
+        // Without a hook, it could be started. That of the host whose change was missed is not old.
+        boolean isHarmless = (isEqual && !stored.autostart())
+                || left.stream()
+                        .anyMatch(machine -> Machine.Hold.missedFrom(self).equals(machine.hold()));
+        return (isEqual || left.stream().allMatch(machine -> machine.isHeldFor(Machine.Hold.BEHIND)))
+                && (cell.hookEnforces() || isHarmless);
     }
 
     private static Optional<List<Part>> partsOf(VmId vm, Scan scan) {
