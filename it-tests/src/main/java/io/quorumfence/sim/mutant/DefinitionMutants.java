@@ -45,7 +45,7 @@ final class DefinitionMutants {
                         .coveredBecause("a change that leaves the machine as all hosts know it holds no VM")
                         .and(new Mutant.Edit(AGENT, "HostCatalog.java", "isRerun ? true : null", "null"))
                         .shownBy("recovery-after-unheard-crash"),
-                agent("start-ignores-news", "VmStarter", "if (!isCurrent(order)) {", "if (false) {")
+                agent("start-ignores-news", "VmStarter", "if (!isCurrent(order) || (", "if ((")
                         .shownBy("recovery-undefine-during-start"),
                 agent("start-ignores-marks", "VmStarter", ".map(Machine.Hold::why)", ".map(hold -> (String) null)")
                         .shownBy("recovery-mark-during-start"));

@@ -241,7 +241,7 @@ public final class VmStarter {
         }
         // News may have come meanwhile, and a coordinator may be of an older release.
         inquiries.lapse(nowNs);
-        if (!isCurrent(order)) {
+        if (!isCurrent(order) || (job.copy == null && stored.hasUnpublishedEdit(job.entry))) {
             return end(order, "it has changed since the order to start it", nowNs);
         }
         Optional<String> objection = objection(order, cell);

@@ -120,7 +120,7 @@ public final class Request {
     /** The coordinator that took the command may reach a host that this one does not. */
     void observe(Pass pass) {
         refresh(pass.nowNs);
-        givenUp = Optional.empty();
+        givenUp = givenUp.filter(any -> leftMs(pass.nowNs) < 0);
         // A start must not keep a VM that is down from its failover.
         defers = !isOwn
                 && pass.catalog.vm(vm).filter(pass.facts::isDown).isEmpty()
