@@ -55,6 +55,7 @@ public final class IntentWatch {
             wasOff = recovery.history
                     .last(vm, IntentWatch::isRunOrStop)
                     .filter(last -> last.kind == VmChange.Kind.STOP
+                            && cell.hosts().stream().anyMatch(host -> host.up)
                             && cell.hosts().stream().allMatch(host -> !host.up || last.isFedTo(host)))
                     .isPresent();
         }
@@ -151,6 +152,7 @@ public final class IntentWatch {
                 && !isPlacedAfter(one.vm, one.answeredNs)
                 && cell.hosts().stream()
                         .noneMatch(host -> host.vms.isRunning(one.vm)
+                                && !host.vms.isArriving(one.vm)
                                 && !(host.freezer.isClosed() && request.intent().stage() == Stage.DONE))) {
             // The paused qemu on a fenced host never runs again.
             cell.oracle.fates.stoppedByOwner(one.vm);

@@ -167,7 +167,10 @@ public final class SimOwners {
         recovery.domains(last.host).undefine(vm);
         cell.oracle.fates.stoppedByOwner(vm);
         // A restore that brings the definition back leaves no trace of the undefine in libvirt.
+        // On a host that a restore has left without the VM's entry, it looks like the removal of an old definition.
+        boolean isEntryLost = last.isNoticed() && !last.isFedTo(last.host);
         BooleanSupplier isVisible = () -> last.isNoticed()
+                && !isEntryLost
                 && !last.host.vms.isActive(vm)
                 && recovery.domains(last.host).stored(vm).isEmpty();
         history.add(Kind.UNDEFINE, last.host, last.spec, isVisible).leavesSpare = cell.hosts().stream()

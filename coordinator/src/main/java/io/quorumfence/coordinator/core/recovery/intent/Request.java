@@ -133,7 +133,7 @@ public final class Request {
                 && livingHosts(pass).anyMatch(host -> !pass.facts.host(host).answers());
     }
 
-    private static Stream<HostId> livingHosts(Pass pass) {
+    static Stream<HostId> livingHosts(Pass pass) {
         return pass.facts.hosts().keySet().stream()
                 .filter(host -> pass.facts.host(host).health() != CellFacts.Health.GONE
                         && pass.facts.host(host).bootId() != null

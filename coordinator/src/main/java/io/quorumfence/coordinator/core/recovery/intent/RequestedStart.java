@@ -65,6 +65,12 @@ final class RequestedStart implements Pursuit {
                     .orElse(0L);
             // The owner can still stop it on a suspected host, and this intent must not undo that.
             boolean mayRun = pass.catalog.vm(vm).filter(pass::runs).isPresent();
+            // A silent agent may never have got the order to stop it.
+            boolean isEnding = isStopping(pass)
+                    && pass.catalog
+                            .vm(vm)
+                            .filter(entry -> inquiry.answers.containsKey(entry.at().host()))
+                            .isPresent();
             request.accept(
                     new Wish(
                             asked.goal(),
@@ -72,7 +78,7 @@ final class RequestedStart implements Pursuit {
                             asked.from(),
                             asked.force(),
                             Math.min(StopCalls.DEADLINE_MAX_MS, asked.deadlineMs() + guestMs)),
-                    new Target(pass.catalog.lastRun(vm), mayRun && !isStopping(pass), List.of()),
+                    new Target(pass.catalog.lastRun(vm), mayRun && !isEnding, List.of()),
                     pass.nowNs);
             // In a cell that is off, a retry would start the VM even after this intent has failed.
             if (pass.catalog.vm(vm).filter(pass.facts::isDown).isPresent() && !pass.isCellOff) {

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.recovery.intent;
 
+import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
@@ -80,13 +81,33 @@ final class RequestedStop implements Pursuit {
                 ? Optional.empty()
                 : request.mayStart(pass, false)
                         .or(() -> request.mayStart(pass, true).filter(any -> replacesStart(pass)));
+        Optional<HostId> silent = hasEndedIt ? Optional.empty() : silentHolder(pass, entry);
         if (starter.isPresent()) {
             request.advances(starter.get() + " has not confirmed that it will not start the VM");
+        } else if (silent.isPresent()) {
+            String why = "it is off by the catalog, but it is defined on " + silent.get()
+                    + ", whose agent does not answer; check it with virsh there";
+            // The proof of a suspected host settles it.
+            if (pass.facts.host(silent.get()).health() == CellFacts.Health.SUSPECTED) {
+                request.advances(why);
+            } else {
+                request.block(why, pass.nowNs);
+            }
         } else if (pass.facts.isListed(vm)) {
             request.advances("a host still lists it");
         } else if (hasEndedIt || request.intent().stage() == Stage.OPEN) {
             request.succeed(entry.at().host(), "", pass.nowNs);
         }
+    }
+
+    /** A living host on which the owner may have started the VM unseen. */
+    private Optional<HostId> silentHolder(Pass pass, VmEntry entry) {
+        return Request.livingHosts(pass)
+                .filter(host -> !pass.reports.containsKey(host))
+                .filter(host -> entry.home().equals(host)
+                        || pass.catalog.usableCopies(vm).stream()
+                                .anyMatch(copy -> copy.host().equals(host)))
+                .findFirst();
     }
 
     /** A coordinator beyond a cut network may still pursue that start. */
