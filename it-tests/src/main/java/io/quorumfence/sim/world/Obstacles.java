@@ -76,7 +76,9 @@ public final class Obstacles {
      * these flags, so they must not rest on the agent's word alone.
      */
     public Optional<String> missingInBeat(SimHost host) {
+        // A host that an operator has disarmed keeps its watchdog until a majority has heard of that.
         boolean mustEnd = cell.arms(host)
+                && !host.handled
                 && host.keeper.isBounded()
                 && host.vms.all().stream().anyMatch(vm -> !host.spares(vm));
         return beats(host)

@@ -179,12 +179,13 @@ public final class SimGuests {
         long nowNs = cell.time.nowNs();
         for (VmEntry other : known.dependencies().of(vm)) {
             Guest first = guest(other.vm());
-            // A VM whose whole run no agent has seen is in the catalog as stopped, and nobody waits for that.
+            // A VM whose last run some living host has missed may be in the catalog as stopped. Nobody waits for that.
             boolean ranUnseen = hostOf(other.vm()).isEmpty()
                     && Objects.requireNonNull(cell.recovery)
                             .history
                             .last(other.vm(), change -> change.kind == VmChange.Kind.RUN)
-                            .filter(run -> !run.isNoticed())
+                            .filter(run -> !run.isNoticed()
+                                    || cell.hosts().stream().anyMatch(host -> host.up && !run.isFedTo(host)))
                             .isPresent();
             if (!first.isInDoubt
                     && !(ranUnseen && other.state() == VmEntry.State.STOPPED)

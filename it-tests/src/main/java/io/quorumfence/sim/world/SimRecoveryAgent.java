@@ -113,7 +113,8 @@ final class SimRecoveryAgent {
     }
 
     boolean suspects(SimHost other) {
-        return awake().filter(running -> running.view().suspects().contains(other.id))
+        return present()
+                .filter(running -> running.view().suspects().contains(other.id))
                 .isPresent();
     }
 }

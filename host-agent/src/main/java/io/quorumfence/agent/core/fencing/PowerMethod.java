@@ -120,11 +120,14 @@ final class PowerMethod {
 
     /**
      * A suspect that this host does not switch off may still lose its power later. One that it will switch on again is
-     * watched from the start, because an operator may switch it off first.
+     * watched from the start, because an operator may switch it off first. Against a hold or a long lease, only the
+     * device can help.
      */
     private boolean isLookDue(long nowNs) {
         long pauseNs = 2 * AGAIN_NS + (calls.isLooking() ? timeoutNs() : 0);
+        boolean waitsLong = nowNs - work.sinceNs > s.timing.selfNs() && !s.context.keepsEndedVms();
         return (work.hasReached(FenceWork.Stage.PROMISING)
+                        || waitsLong
                         || s.config.ladder().of(work.suspect).switchOn())
                 && !trust.isWrong(work.suspect)
                 && !statuses.wasOff()

@@ -265,6 +265,14 @@ public final class Request {
         return replicas.hasConfirmed(host, intent);
     }
 
+    /** Whether the host's agent has reported the intent that this draft is about to replace. */
+    boolean isEarlierKnownTo(HostId host) {
+        return replicas.book
+                .latest(vm)
+                .filter(earlier -> replicas.hasConfirmed(host, earlier))
+                .isPresent();
+    }
+
     String failureCode() {
         return switch (intent.goal()) {
             case START -> RecoveryRefusal.NOT_STARTED.code();

@@ -69,7 +69,9 @@ final class RequestedStart implements Pursuit {
             boolean isEnding = isStopping(pass)
                     && pass.catalog
                             .vm(vm)
-                            .filter(entry -> inquiry.answers.containsKey(entry.at().host()))
+                            .filter(entry -> pass.isStoppedByOperator(entry)
+                                    || request.isEarlierKnownTo(entry.at().host())
+                                    || inquiry.answers.containsKey(entry.at().host()))
                             .isPresent();
             request.accept(
                     new Wish(
