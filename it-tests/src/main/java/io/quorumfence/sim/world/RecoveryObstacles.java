@@ -38,8 +38,7 @@ final class RecoveryObstacles {
         }
         if (shown.startsWith("held definition-gone")) {
             // A migration that no agent has seen looks like an undefine on its source.
-            boolean hasLeftUnseen = recent.stream()
-                    .anyMatch(change -> change.kind == Kind.RUN && !change.isNoticed());
+            boolean hasLeftUnseen = recent.stream().anyMatch(change -> change.kind == Kind.RUN && !change.isNoticed());
             return when(namesRestoredHost(shown), Limit.CHAIN_IN_DOUBT)
                     .or(() -> when(hasLeftUnseen, Limit.CATALOG_BEHIND));
         }
@@ -98,7 +97,8 @@ final class RecoveryObstacles {
 
     /** The VM left a disk, and no agent need have seen that before the VM ended. A restore looks the same. */
     private boolean hasChangedUnwatched() {
-        return recovery.history.of(vm).stream()
+        List<VmChange> all = recovery.history.of(vm);
+        return Stream.concat(all.stream(), all.stream().limit(1).flatMap(recovery.history::optionalEditsSince))
                 .anyMatch(change -> (change.kind == Kind.PIVOT && (!change.isNoticed() || change.isNoticedAfterEnd))
                         || (change.kind == Kind.EDIT && change.noticedInBoot != change.boot));
     }

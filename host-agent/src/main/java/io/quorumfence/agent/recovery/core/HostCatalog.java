@@ -283,6 +283,16 @@ public final class HostCatalog {
                                         .anyMatch(mark -> mark.vm().equals(vm) && mark.stamp() > savedUpTo)));
     }
 
+    /** The other host whose missing change such a hold stands for. */
+    public Optional<HostId> missedBeforeForget(VmId vm) {
+        return catalog.latestCopies(vm).stream()
+                .filter(copy -> copy.machine().isHeldFor(Machine.Hold.BEHIND))
+                .flatMap(copy -> peers.stream()
+                        .filter(peer -> Machine.Hold.missedFrom(peer)
+                                .equals(copy.machine().hold())))
+                .findFirst();
+    }
+
     /** Makes such a hold outlast this process. */
     public void keepLoss(VmId vm) {
         withoutLostChange(vm).ifPresent(copy -> copies.hold(vm, copy, lossHold()));

@@ -67,6 +67,7 @@ final class DefinitionJudge {
         }
         return behind(copy.vm(), copy.lineageOrNone().base() != null)
                 .or(() -> outdated(copy).map(why -> new Verdict(Finding.OUTDATED, why)))
+                .or(() -> forgottenWhileBehind(copy))
                 .or(() -> deleted(copy))
                 .or(() -> unrelated(copy))
                 .or(() -> contested(copy))
@@ -75,13 +76,24 @@ final class DefinitionJudge {
 
     /** Whether this host lacks a change of the VM, so that nothing that it has stored may replace the catalog's. */
     Optional<Verdict> behind(VmId vm, boolean isSeenNew) {
-        return catalog.missedFrom(vm, isSeenNew)
-                .map(host -> new Verdict(
-                        Finding.BEHIND,
-                        host.equals(self)
-                                ? self + " has lost a part of its catalog, as after a restore from a backup, and no"
-                                        + " other host has sent it the VM's last changes"
-                                : host + " may have changed the VM, and that change has not arrived on " + self));
+        return catalog.missedFrom(vm, isSeenNew).map(this::behind);
+    }
+
+    private Verdict behind(HostId host) {
+        return new Verdict(
+                Finding.BEHIND,
+                host.equals(self)
+                        ? self + " has lost a part of its catalog, as after a restore from a backup, and no"
+                                + " other host has sent it the VM's last changes"
+                        : host + " may have changed the VM, and that change has not arrived on " + self);
+    }
+
+    /** An owner's edit since then is a choice. */
+    private Optional<Verdict> forgottenWhileBehind(LocalCopy copy) {
+        return catalog.missedBeforeForget(copy.vm())
+                .filter(any ->
+                        catalog.entries().vm(copy.vm()).filter(copy::isEditOf).isEmpty())
+                .map(this::behind);
     }
 
     private Optional<String> outdated(LocalCopy copy) {

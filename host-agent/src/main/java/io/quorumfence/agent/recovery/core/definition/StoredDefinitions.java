@@ -130,13 +130,16 @@ public final class StoredDefinitions {
         return find(entry.vm()).filter(copy -> copy.isEditOf(entry)).isPresent();
     }
 
-    /** Whether the next scan replaces the entry, as when that has only just come back to a restored host. */
+    /** Whether the next scan replaces or holds the entry, as when that has only just come back to a restored host. */
     public boolean hasUnpublishedEdit(VmEntry entry) {
         Machine machine = entry.machine();
         return machine != null
                 && machine.home().equals(self)
                 && find(entry.vm())
-                        .filter(copy -> isCurrent(copy) && !copy.digest().equals(machine.stored()))
+                        .filter(copy -> !copy.digest().equals(machine.stored()))
+                        .filter(copy -> isCurrent(copy)
+                                || (judge.of(copy).is(Finding.UNRELATED)
+                                        && !copy.lineageOrNone().reported()))
                         .isPresent();
     }
 
