@@ -46,6 +46,8 @@ final class SurvivorAttacks {
                         () -> together(STOP_VMS)),
                 new Attack("RACK", "nearly half of a larger cell loses its power at once", SurvivorAttacks::rack),
                 new Attack("epoch-dropped", "the record drops the epoch of a dead host", SurvivorAttacks::dropped),
+                new Attack(
+                        "epoch-kept", "one peer fails again and again beside a dead host", SurvivorAttacks::repeated),
                 new Attack("EPOCHLOST", "an agent ends before it has kept the count it shows", SurvivorAttacks::epoch),
                 new Attack("POWERPAIR", "the same, and their devices say off", SurvivorAttacks::poweredPair),
                 new Attack("BLINDTHIRD", "one of three lost its storages, and another dies", SurvivorAttacks::blind),
@@ -118,25 +120,38 @@ final class SurvivorAttacks {
         return stage.verdict();
     }
 
-    /** A peer fails and rejoins five times during the long lease of h1. Then an operator must confirm h1 dead. */
-    private static String dropped() {
+    /** These peers fail and rejoin in turn during the long lease of h1, which is dead. */
+    private static Stage afterFailuresOf(int hosts, int... peers) {
         Deadlines fast = Profile.FAST.deadlines();
         Deadlines slow = new Deadlines(
                 fast.beat(), fast.suspect(), Duration.ofSeconds(150), fast.act(), fast.watchdog(), fast.margin());
-        List<CellConfig> configs = new ArrayList<>(Schedule.configs(5, 1, 1, fast, REBOOT, 0, false));
+        List<CellConfig> configs = new ArrayList<>(Schedule.configs(hosts, 1, 1, fast, REBOOT, 0, false));
         configs.set(0, ConfigChange.with(configs.get(0), slow, REBOOT));
         Stage stage = new Stage(configs, 42).vmOn(1);
         stage.powerOff(1);
-        for (int failure = 0; failure < 5; failure++) {
-            stage.h(5).adopt(new VmId(new UUID(8, failure)));
+        for (int failure = 0; failure < peers.length; failure++) {
+            int peer = peers[failure];
+            stage.h(peer).adopt(new VmId(new UUID(8, failure)));
             stage.run(2_000);
-            stage.powerOff(5);
-            stage.must(stage.await(30_000, () -> stage.isGone(5)), "I7", "h5 is not proven");
-            stage.h(5).powerOn();
-            stage.must(stage.await(30_000, () -> stage.leaseLives(5)), "I7", "h5 does not rejoin");
+            stage.powerOff(peer);
+            stage.must(stage.await(30_000, () -> stage.isGone(peer)), "I7", "h" + peer + " is not proven");
+            stage.h(peer).powerOn();
+            stage.must(stage.await(30_000, () -> stage.leaseLives(peer)), "I7", "h" + peer + " does not rejoin");
         }
+        return stage;
+    }
+
+    private static String repeated() {
+        Stage stage = afterFailuresOf(5, 5, 5, 5, 5, 5);
+        stage.must(stage.await(170_000, () -> stage.isProven(1)), "I7", "time does not prove h1");
+        return stage.verdict();
+    }
+
+    /** The record cannot keep so many different sets, so an operator must confirm h1 dead. */
+    private static String dropped() {
+        Stage stage = afterFailuresOf(9, 2, 3, 4, 5, 6, 7, 8, 9);
         stage.must(!stage.await(170_000, () -> stage.isProven(1)), "PROOF", "time proves h1 without its epoch");
-        for (int agent = 2; agent <= 5; agent++) {
+        for (int agent = 2; agent <= 9; agent++) {
             OperatorAttacks.told(stage, agent, 1, OperatorAttacks.life(stage, 1), false);
         }
         stage.must(stage.await(45_000, () -> stage.isProven(1)), "I7", "the confirmation does not prove h1");

@@ -136,6 +136,17 @@ public final class IntentWatch {
 
     void look() {
         commands.stream().filter(one -> !one.isClosed).forEach(this::follow);
+        // A guest that goes down with its host may be obeying a request that a later command could not take back.
+        for (Command one : commands) {
+            long askedForNs = one.request.intent().wish().deadlineMs() * SimCell.MILLI;
+            if (one.goal() == Goal.SHUT_DOWN && cell.time.nowNs() - one.askedNs < askedForNs) {
+                lastRun(one.vm)
+                        .filter(run -> ordered.contains(run)
+                                && run.host.tmpfs.isShuttingDown
+                                && !run.host.vms.isRunning(one.vm))
+                        .ifPresent(run -> cell.oracle.fates.stoppedByOwner(one.vm));
+            }
+        }
     }
 
     private void follow(Command one) {

@@ -164,7 +164,7 @@ public final class Catalog {
         }
 
         /** An agent before 0.6 reads a beat's settled stamp as a change of the nil UUID, and passes it on. */
-        boolean namesVm() {
+        public boolean namesVm() {
             return !vm.equals(NO_VM);
         }
     }
@@ -424,9 +424,7 @@ public final class Catalog {
     }
 
     public void merge(Sync sync) {
-        sync.announced().stream()
-                .filter(change -> change.namesVm() && !tombstones.isOver(change))
-                .forEach(this::merge);
+        sync.announced().stream().filter(change -> !tombstones.isOver(change)).forEach(this::merge);
         sync.reached().forEach(reached::merge);
         sync.omitted().forEach(omitted::merge);
         Optional.ofNullable(sync.spread()).ifPresent(all -> all.forEach(spread::merge));
