@@ -212,7 +212,11 @@ public final class SimOwners {
     }
 
     void movedTo(SimHost host, VmId vm) {
-        latest(vm).filter(last -> last.host != host).ifPresent(movedOn::add);
+        latest(vm).filter(last -> last.host != host).ifPresent(last -> {
+            movedOn.add(last);
+            // The operator has moved the VM before anybody could know of its undefine.
+            last.leavesSpare |= last.kind == Kind.UNDEFINE && !last.isKnownTo(host);
+        });
     }
 
     BooleanSupplier whileItRuns(SimHost host, VmId vm) {

@@ -283,13 +283,13 @@ public final class HostCatalog {
                                         .anyMatch(mark -> mark.vm().equals(vm) && mark.stamp() > savedUpTo)));
     }
 
-    /** The other host whose missing change such a hold stands for. */
+    /** The other host whose own copy has such a hold. It lifts that when it is back. */
     public Optional<HostId> missedBeforeForget(VmId vm) {
         return catalog.latestCopies(vm).stream()
-                .filter(copy -> copy.machine().isHeldFor(Machine.Hold.BEHIND))
-                .flatMap(copy -> peers.stream()
-                        .filter(peer -> Machine.Hold.missedFrom(peer)
-                                .equals(copy.machine().hold())))
+                .filter(copy -> !copy.host().equals(self)
+                        && Machine.Hold.missedFrom(copy.host())
+                                .equals(copy.machine().hold()))
+                .map(StoredVm.Copy::host)
                 .findFirst();
     }
 

@@ -47,7 +47,9 @@ final class RequestedStop implements Pursuit {
             objection = Optional.of("it is just starting or ending; try again in a moment");
         }
         // A host that is off may have a later run that only its heartbeats hint at. The stop covers that too.
-        long run = running.map(VmEntry::run).orElseGet(() -> pass.catalog.newestStamp(vm));
+        boolean isKnown = running.isPresent()
+                || pass.reports.keySet().containsAll(pass.facts.hosts().keySet());
+        long run = isKnown ? pass.catalog.lastRun(vm) : pass.catalog.newestStamp(vm);
         objection.ifPresentOrElse(
                 why -> request.block(why, pass.nowNs),
                 () -> request.accept(request.asked, new Target(run, running.isPresent(), List.of()), pass.nowNs));

@@ -453,7 +453,11 @@ public final class StoredDefinitions {
             case CURRENT -> find(vm).flatMap(judge::leftLocalDisk);
             case OUTDATED -> Optional.of("the definition on " + self + " is out of date: " + verdict.why());
             case DELETED -> Optional.of(verdict.why());
-            case BEHIND -> Optional.of(verdict.why() + "; see qf recovery");
+            case BEHIND ->
+                Optional.of(verdict.why()
+                        + (catalog.missedBeforeForget(vm).isEmpty()
+                                ? "; see qf recovery"
+                                : "; boot that host, or run qf vm start " + vm + " --force"));
             case UNRELATED, CONTESTED ->
                 Optional.of(verdict.why() + "; qf explain vm " + vm + " names the command that chooses one");
         };
