@@ -46,12 +46,16 @@ public final class Confirmations {
                 .forEach(
                         change -> lost.merge(change.vm(), change, (old, now) -> old.stamp() > now.stamp() ? old : now));
         changes.vms().forEach(entry -> found(from, entry.vm(), entry.run(), entry.stamp()));
-        changes.storedVms().forEach(row -> row.on(from).ifPresent(copy -> found(from, row.vm(), copy.run(), copy.version())));
+        changes.storedVms()
+                .forEach(row -> row.on(from).ifPresent(copy -> found(from, row.vm(), copy.run(), copy.version())));
     }
 
     /** A later change of an earlier run does not contain the lost one. */
     private void found(HostId on, VmId vm, long run, long stamp) {
-        lost.computeIfPresent(vm, (id, change) -> change.by().equals(on) && run >= change.run() && stamp >= change.stamp() ? null : change);
+        lost.computeIfPresent(
+                vm,
+                (id, change) ->
+                        change.by().equals(on) && run >= change.run() && stamp >= change.stamp() ? null : change);
     }
 
     /** Forgets the losses of the other VMs. */
