@@ -124,8 +124,7 @@ final class CellCommands {
                             && !other.uuid().equals(vm.uuid())
                             && copies.stream().anyMatch(copy -> copy.name().equals(other.name())));
         }
-        return Stream.of("memory was saved", " not see path", "newer overlay")
-                        .anyMatch(refusal::contains)
+        return Stream.of("memory was saved", " not see path", "newer overlay").anyMatch(refusal::contains)
                 || (refusal.contains("lock") && copies.stream().anyMatch(reader::opensADiskTwice))
                 || (operation.mayStart()
                         && copies.stream()
