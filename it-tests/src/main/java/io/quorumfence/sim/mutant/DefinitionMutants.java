@@ -105,7 +105,7 @@ final class DefinitionMutants {
                 agent(
                                 "behind-host-starts",
                                 "DefinitionJudge",
-                                "behind(copy.vm(), copy.lineageOrNone().base() != null)",
+                                "behind(copy.vm(), copy.digest().equals(copy.lineageOrNone().base()))",
                                 "Optional.<Verdict>empty()")
                         .shownBy("old-host-boots-first"),
                 agent("later-report-wins", "DefinitionJudge", ".or(() -> unrelated(copy))", "")
@@ -230,7 +230,7 @@ final class DefinitionMutants {
                 agent(
                                 "hook-ignores-marks",
                                 "DefinitionJudge",
-                                "behind(copy.vm(), copy.lineageOrNone().base() != null)",
+                                "behind(copy.vm(), copy.digest().equals(copy.lineageOrNone().base()))",
                                 "Optional.<Verdict>empty()")
                         .shownBy("recovery-refuses-cut-off-host"),
                 agent("own-definition-is-an-edit", "VmStarter", "stored.storing(job.entry, job.definition);", "")

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.model.recovery.BeatMarks;
 import static io.quorumfence.agent.recovery.core.CoreHost.H1;
 import static io.quorumfence.agent.recovery.core.CoreHost.H2;
 import static io.quorumfence.agent.recovery.core.CoreHost.VM;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** h1 has come back without its catalog and with an old definition, and fetches the catalog from h2 in steps. */
 class RestoredHostTest {
+    private static final List<Part> OLD_DISK = List.of(Part.of("path /old", Part.Use.DISK));
+
     private final CoreHost before = CoreHost.runningTheVm();
     private final CoreHost peer = new CoreHost(H2);
     private final CoreHost restored = new CoreHost(H1);
@@ -32,7 +35,12 @@ class RestoredHostTest {
         before.scan();
         before.end(Hypervisor.End.STOPPED, false, false);
         fetch(peer, before, feed(peer, before));
-        restored.core.catalog().heard(H1, before.core.catalog().marks());
+    }
+
+    /** The peer had confirmed every change of h1, so the last beat of h1 names no VM. */
+    private void readBeatWithoutNames() {
+        long settled = before.core.catalog().entries().reached(H1);
+        restored.core.catalog().heard(H1, new BeatMarks(List.of(), 0, settled));
     }
 
     private List<VmId> feed(CoreHost to, CoreHost from) {
@@ -49,25 +57,63 @@ class RestoredHostTest {
     }
 
     private void scanOldDefinition() {
+        scanWithOldDisk("<old/>");
+    }
+
+    private static Map<VmId, Hypervisor.Stored> stored(String text) {
+        return Map.of(VM, new Hypervisor.Stored("v1", text, List.of("path /old"), false));
+    }
+
+    private void scanWithOldDisk(String text) {
         Hypervisor.Description old = new Hypervisor.Description(
-                new Definition("<old/>", "<old/>", false, Definition.Extras.NONE),
+                new Definition(text, text, false, Definition.Extras.NONE),
                 VmProfile.plain("v1", 128),
-                List.of(Part.of("path /old", Part.Use.DISK)),
-                "<old/>",
+                OLD_DISK,
+                text,
                 "");
         restored.core.scanned(
                 new Scan(
                         ++restored.nowNs,
                         restored.cell(),
                         Map.of(),
-                        Map.of(VM, new Hypervisor.Stored("v1", "<old/>", List.of("path /old"), false)),
+                        stored(text),
                         Map.of(VM, new Scan.Described(old, Map.of(), List.of())),
                         Map.of()),
                 restored.nowNs);
     }
 
     @Test
+    void aStartBeforeTheFirstScanIsRefused() {
+        readBeatWithoutNames();
+        restored.core.listed(stored("<old/>"));
+        DiskGuard.Request start = new DiskGuard.Request(VM, "v1", OLD_DISK, false);
+        assertThat(restored.core.disks().admit(start, Map.of(), restored.cell(), 0))
+                .isEmpty();
+
+        assertThat(restored.core.startRefusal(VM, restored.cell())).get().asString().contains("has lost a part");
+    }
+
+    @Test
+    void anEditOfTheOldDefinitionMakesNoNewVm() {
+        readBeatWithoutNames();
+        scanOldDefinition();
+        scanWithOldDisk("<old memory='more'/>");
+
+        assertThat(restored.core.startRefusal(VM, restored.cell())).get().asString().contains("has lost a part");
+    }
+
+    @Test
+    void aVmThatIsDefinedAfterTheRestoreStartsWithoutThePeer() {
+        readBeatWithoutNames();
+        restored.scan();
+        scanWithOldDisk("<another/>");
+
+        assertThat(restored.core.startRefusal(VM, restored.cell())).isEmpty();
+    }
+
+    @Test
     void aScanBetweenThePeersFeedAndItsDefinitionsOverrulesNothing() {
+        restored.core.catalog().heard(H1, before.core.catalog().marks());
         scanOldDefinition();
         List<VmId> lacking = feed(restored, peer);
         scanOldDefinition();

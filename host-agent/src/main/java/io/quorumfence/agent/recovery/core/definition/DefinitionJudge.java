@@ -65,7 +65,8 @@ final class DefinitionJudge {
         if (copy.runsIn(bootId)) {
             return Verdict.CURRENT;
         }
-        return behind(copy.vm(), copy.lineageOrNone().base() != null)
+        // The edit of a definition that the catalog does not know has that one as its base, and makes no new VM.
+        return behind(copy.vm(), copy.digest().equals(copy.lineageOrNone().base()))
                 .or(() -> outdated(copy).map(why -> new Verdict(Finding.OUTDATED, why)))
                 .or(() -> forgottenWhileBehind(copy))
                 .or(() -> deleted(copy))
