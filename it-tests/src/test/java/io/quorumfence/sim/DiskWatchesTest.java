@@ -75,12 +75,12 @@ class DiskWatchesTest {
     }
 
     @Test
-    void ninetyFrozenDisksAreDemotedWithOneCommand() {
+    void ninetyVmsAreStoppedWhileDrbdStillHoldsTheirWrites() {
         first.loses(90, 1);
         first.result = ReadResult.FROZEN;
         second.availableMiB = 100 * VM_MIB;
         run(50);
-        assertThat(first.demotions).isNotEmpty().allMatch(sources -> sources.size() == 90);
+        assertThat(first.stopped).hasSize(90);
     }
 
     @Test
@@ -202,7 +202,6 @@ class DiskWatchesTest {
         final DiskCore core;
         final List<RunningVm> vms = new ArrayList<>();
         final List<RunningVm> stopped = new ArrayList<>();
-        final List<List<DiskSource>> demotions = new ArrayList<>();
         ReadResult result = ReadResult.READ;
         LongSupplier checkSeconds = () -> 1;
         Predicate<DiskSource> hasDevice = source -> true;
@@ -256,8 +255,6 @@ class DiskWatchesTest {
                         .forEach(request -> due.computeIfAbsent(
                                         seconds + checkSeconds.getAsLong(), any -> new ArrayList<>())
                                 .add(() -> take(checked(request))));
-            } else if (command instanceof DiskCommand.FailRequests fail) {
-                demotions.add(fail.sources());
             } else if (command instanceof DiskCommand.AskPeer ask) {
                 Node peer = hosts.stream()
                         .filter(host -> host.id.equals(ask.peer()))

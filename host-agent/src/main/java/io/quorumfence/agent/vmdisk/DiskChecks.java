@@ -33,7 +33,6 @@ final class DiskChecks {
     private final UnaryOperator<String> cephKeys;
     private final Executor threads;
     private final Consumer<DiskInput> sink;
-    private final Set<String> forcing = ConcurrentHashMap.newKeySet();
 
     /** @param cephKeys the key in a libvirt secret, or the empty text; may block */
     DiskChecks(Disks disks, UnaryOperator<String> cephKeys, Executor threads, Consumer<DiskInput> sink) {
@@ -96,21 +95,6 @@ final class DiskChecks {
             return Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).get(0);
         } catch (IOException e) {
             return "";
-        }
-    }
-
-    /** The core asks again while the device stays frozen, so a request that finds another under way is dropped. */
-    void failRequests(List<DiskSource> sources) {
-        List<String> paths =
-                sources.stream().map(DiskSource::name).filter(forcing::add).toList();
-        Runnable done = () -> paths.forEach(forcing::remove);
-        if (!paths.isEmpty()) {
-            inBackground(
-                    () -> {
-                        disks.failRequests(paths);
-                        done.run();
-                    },
-                    done);
         }
     }
 

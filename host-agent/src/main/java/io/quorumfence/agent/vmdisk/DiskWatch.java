@@ -203,8 +203,6 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
     private void carryOut(DiskCommand command) {
         if (command instanceof DiskCommand.Read read) {
             checks.read(read.requests());
-        } else if (command instanceof DiskCommand.FailRequests fail) {
-            checks.failRequests(fail.sources());
         } else if (command instanceof DiskCommand.Resume resume) {
             resumes.execute(() -> resume(resume));
         } else {

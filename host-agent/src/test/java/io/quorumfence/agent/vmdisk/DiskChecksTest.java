@@ -160,20 +160,17 @@ class DiskChecksTest {
     void demotesOnlyADeviceThatIsStillFrozen() throws IOException {
         Path drbdsetup =
                 script("drbdsetup", "echo \"$*\" >>\"$0.calls\"; cat \"$0.out\"; printf 'resource cs-1 {\\n}\\n'");
-        DiskChecks checks = new DiskChecks(
-                new Disks(Map.of("drbdsetup", drbdsetup, "qf-drbd-demote", drbdsetup)),
-                secret -> "",
-                Runnable::run,
-                answers::add);
+        Disks disks = new Disks(Map.of("drbdsetup", drbdsetup, "qf-drbd-demote", drbdsetup));
+        DiskChecks checks = new DiskChecks(disks, secret -> "", Runnable::run, answers::add);
         Path output = dir.resolve("drbdsetup.out");
 
         Files.writeString(output, DrbdStatusTest.output("suspended:no", "disk:UpToDate quorum:yes", "UpToDate"));
-        checks.failRequests(List.of(DRBD));
+        disks.failRequests(DRBD.name());
         Files.writeString(
                 output,
                 DrbdStatusTest.output("suspended:quorum force-io-failures:no", "disk:UpToDate quorum:no", "DUnknown"));
         checks.read(List.of(new Request(1, DRBD, false)));
-        checks.failRequests(List.of(DRBD));
+        disks.failRequests(DRBD.name());
 
         assertThat(next()).isEqualTo(ReadResult.FROZEN);
         assertThat(dir.resolve("drbdsetup.calls"))
@@ -184,16 +181,16 @@ class DiskChecksTest {
     void demotesNinetyDevicesWithOneListingAndOneCall() throws IOException {
         Path drbdsetup = script("drbdsetup", "echo \"$1 $#\" >>\"$0.calls\"; cat \"$0.out\"");
         StringBuilder status = new StringBuilder();
-        List<DiskSource> frozen = new ArrayList<>();
+        List<String> frozen = new ArrayList<>();
         for (int i = 0; i < 90; i++) {
             status.append("exists resource name:r" + i + " role:Primary suspended:quorum force-io-failures:no\n")
                     .append("exists device name:r" + i + " minor:" + i + " quorum:no\n");
-            frozen.add(new DiskSource(Kind.DRBD, "/dev/drbd" + i, List.of(), true, null));
+            frozen.add("/dev/drbd" + i);
         }
         Files.writeString(dir.resolve("drbdsetup.out"), status + "exists -\n");
         Disks disks = new Disks(Map.of("drbdsetup", drbdsetup, "qf-drbd-demote", drbdsetup));
 
-        new DiskChecks(disks, secret -> "", Runnable::run, answers::add).failRequests(frozen);
+        disks.failRequests(frozen);
 
         assertThat(dir.resolve("drbdsetup.calls")).hasContent("events2 3\nr0 90");
     }

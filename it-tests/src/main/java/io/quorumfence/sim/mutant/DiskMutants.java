@@ -46,13 +46,6 @@ final class DiskMutants {
                         "if (!settings.cell().reaction().shadow() && ",
                         "if (",
                         "disk-shadow"),
-                watch(
-                        "demotes-in-shadow-mode",
-                        "DiskCore.java",
-                        "!frozen.isEmpty() && !isShadow",
-                        "!frozen.isEmpty()",
-                        "disk-shadow"),
-                watch("kills-a-frozen-vm", "DiskCore.java", "!frozen.isEmpty() && !isShadow", "false", "disk-frozen"),
                 Mutant.of("stops-an-ignored-vm", "0130")
                         .core(STOPS, "s.replica.spares(vm)", "false")
                         .shownBy("disk-ignored"),

@@ -152,13 +152,6 @@ final class DiskStopWatch {
         return host.isLatched() && resetLives.contains(host.tmpfs.life);
     }
 
-    /** That breaks the VMs as a stop does. */
-    void failsRequests(SimHost host) {
-        if (host.vms.all().stream().noneMatch(vm -> isWorseOff(host, vm)) && !host.vms.isEmpty()) {
-            cell.oracle.broken("STOP", host.id + " makes DRBD fail its requests, and no rule required it");
-        }
-    }
-
     void stopping(SimHost host, List<VmId> vms) {
         for (VmId vm : vms) {
             stops++;

@@ -75,9 +75,6 @@ final class SimDiskWatch {
                                     take(new DiskInput.ReadEnded(request.id(), result, disks.ids(request.source())))));
         } else if (command instanceof DiskCommand.Resume resume) {
             resume(resume);
-        } else if (command instanceof DiskCommand.FailRequests) {
-            cell.disks.oracle.failsRequests(host);
-            disks.failRequests();
         } else if (command instanceof DiskCommand.AskPeer ask) {
             ask(ask);
         } else if (command instanceof DiskCommand.AskTurn ask) {

@@ -79,6 +79,8 @@ public final class SimDisks {
         Set<VmId> others = new HashSet<>(host.vms.all());
         others.removeAll(command.vms());
         Set<VmId> there = new HashSet<>(host.vms.all());
+        // The helper demotes DRBD after its kill, so no guest sees a request end.
+        host.cell.disks.of(host).failRequests();
         boolean wasStuck = host.vms.stuckOnKill;
         host.vms.stuckOnKill |= host.cell.disks.of(host).holdsKilled();
         Set<VmId> left = new HashSet<>(host.vms.killAll(others, StopWatch.FOR_ITS_DISK));

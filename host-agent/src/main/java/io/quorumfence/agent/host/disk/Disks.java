@@ -133,7 +133,10 @@ public final class Disks {
         return LibRbd.check(image, ceph, key, programs);
     }
 
-    /** Makes a disk that is {@link ReadResult#FROZEN} fail the requests that it holds. Blocks. */
+    /**
+     * Makes a disk that is {@link ReadResult#FROZEN} fail the requests that it holds. Blocks. Kill its VM first,
+     * because a request can also succeed, and the resync then discards that write.
+     */
     public void failRequests(String path) throws IOException {
         failRequests(List.of(path));
     }

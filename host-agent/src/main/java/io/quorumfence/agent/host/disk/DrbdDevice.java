@@ -35,8 +35,9 @@ final class DrbdDevice implements StorageKind {
     @Override
     public void check(List<Disk> disks, DiskPrograms programs, ObjIntConsumer<DiskAnswer> answer) {
         Function<Disk, Optional<DrbdVolume>> volumes = volumes(programs);
+        String version = version(disks);
         for (int i = 0; i < disks.size(); i++) {
-            answer.accept(volumes.apply(disks.get(i)).map(DrbdVolume::state).orElse(NOT_SHOWN), i);
+            answer.accept(volumes.apply(disks.get(i)).map(volume -> volume.state(version)).orElse(NOT_SHOWN), i);
         }
     }
 
@@ -52,7 +53,7 @@ final class DrbdDevice implements StorageKind {
     public List<Disks.Advice> advice(List<Disk> disks, CellConfig cell, DiskPrograms programs) {
         return DrbdVolume.advice(
                 disks.stream().map(volumes(programs)).flatMap(Optional::stream).toList(),
-                Disk.text(disks.get(0).host().root().resolve("sys/module/drbd/version")));
+                version(disks));
     }
 
     private static Function<Disk, Optional<DrbdVolume>> volumes(DiskPrograms programs) {
@@ -63,6 +64,10 @@ final class DrbdDevice implements StorageKind {
                 .flatMap(minor -> status.volume(minor)
                         .flatMap(volume -> Optional.ofNullable(options.get(volume.resource()))
                                 .map(found -> new DrbdVolume(volume, status.of(minor), found, host))));
+    }
+
+    private static String version(List<Disk> disks) {
+        return Disk.text(disks.get(0).host().root().resolve("sys/module/drbd/version"));
     }
 
     /** Makes frozen volumes fail the requests that they hold. Looks again first, because the quorum may be back. */

@@ -30,10 +30,12 @@ record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions optio
     private static final Pattern DIVERGES = Pattern.compile("9\\.([01]\\.\\d+|2\\.(\\d|1[0-8])|3\\.[0-2])(\\D.*)?");
     private static final String TWO_PRIMARIES = "allow-two-primaries yes";
 
-    DiskAnswer state() {
+    DiskAnswer state(String moduleVersion) {
         Optional<String> whyNot = whyNot();
         if (whyNot.isPresent()) {
-            return new DiskAnswer(result, whyNot.get());
+            // On such a version a killed VM cannot end, and one that stays goes on when the quorum returns.
+            boolean hangs = result == ReadResult.FROZEN && CANNOT_FAIL_WRITES.matcher(moduleVersion).matches();
+            return new DiskAnswer(hangs ? ReadResult.HUNG : result, whyNot.get());
         }
         Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);
         facts.put(VolumeFact.READ_REPLICAS, replicas(true));

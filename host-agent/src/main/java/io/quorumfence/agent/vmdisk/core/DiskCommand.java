@@ -17,7 +17,8 @@ public sealed interface DiskCommand {
     /** Resume this run of the VM, if it is still paused for an I/O error. */
     record Resume(VmId vm, long run) implements DiskCommand {}
 
-    /** Make DRBD fail the requests that it holds for these devices, and all later ones until they are closed. */
+    /** @deprecated The core never gives this command. The fence helper demotes a resource after it has killed the VM. */
+    @Deprecated
     record FailRequests(List<DiskSource> sources) implements DiskCommand {}
 
     record AskPeer(HostId peer, DiskCalls.Question question) implements DiskCommand {}

@@ -161,7 +161,6 @@ public final class DiskCore {
             boolean isBad = isAnyBad && guest.vm.sources().stream().anyMatch(source -> isBad(source, nowNs));
             if (!isBad) {
                 guest.badSinceNs = Timing.NEVER;
-                guest.forcedNs = Timing.NEVER;
             } else if (guest.badSinceNs == Timing.NEVER) {
                 guest.badSinceNs = nowNs;
             }
@@ -236,8 +235,6 @@ public final class DiskCore {
             kept(guest, reset.whyKept(guest, nowNs).orElse(keep.why()), standing, nowNs);
         } else if (settings.cell().reaction().shadow()) {
             kept(guest, "this host is in shadow mode", standing, nowNs);
-        } else if (guest.forcedNs != Timing.NEVER && nowNs - guest.forcedNs > Reads.HANG_NS) {
-            kept(guest, "DRBD holds its writes, and drbdsetup secondary --force did not end them", standing, nowNs);
         }
         if (verdict instanceof StopRule.Stop stop) {
             stop(guest, stop, out, nowNs);
@@ -270,21 +267,10 @@ public final class DiskCore {
                 .ifPresent(disk -> standing.add(DiskAlert.outcome(guest.vm, disk.target(), "stays here: " + why)));
     }
 
+    /** The fence helper demotes a frozen DRBD resource after the kill, because a demotion can complete a lost write. */
     private void stop(Guest guest, StopRule.Stop stop, List<DiskCommand> out, long nowNs) {
         RunningVm vm = guest.vm;
         boolean isShadow = settings.cell().reaction().shadow();
-        List<DiskSource> frozen = vm.sources().stream()
-                .filter(source -> reads.of(source).result == ReadResult.FROZEN)
-                .toList();
-        if (!frozen.isEmpty() && !isShadow) {
-            // The VM is stopped once a later check shows that DRBD holds no request any more.
-            // A tick has one such command, because DRBD's tools read all resources for each call.
-            List<DiskSource> all = new ArrayList<>(frozen);
-            out.removeIf(command -> command instanceof DiskCommand.FailRequests other && all.addAll(other.sources()));
-            out.add(new DiskCommand.FailRequests(all));
-            guest.forcedNs = guest.forcedNs == Timing.NEVER ? nowNs : guest.forcedNs;
-            return;
-        }
         DiskSource source = stop.source();
         String path = source.kind() == DiskSource.Kind.PATH ? source.name() : "";
         out.add(new DiskCommand.TellAgent(new LocalObservation.DiskLost(vm.vm(), path, stop.better(), nowNs)));

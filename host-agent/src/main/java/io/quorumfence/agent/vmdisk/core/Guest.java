@@ -33,9 +33,6 @@ final class Guest {
     /** When the agent's core was last asked to stop it. */
     long stopAskedNs = Timing.NEVER;
 
-    /** When DRBD was first told to fail its requests in this trouble. */
-    long forcedNs = Timing.NEVER;
-
     private final Map<String, Failure> failures = new LinkedHashMap<>();
     private final Map<HostId, Offer> offers = new TreeMap<>();
     private final Map<String, Outage> outages = new HashMap<>();

@@ -39,7 +39,7 @@ class DrbdVolumeTest {
         for (Path outcome : outcomes) {
             String name = STATES.relativize(outcome).toString().replace(".open", "");
             DrbdVolume volume = volume(name);
-            DiskAnswer state = volume.state();
+            DiskAnswer state = volume.state("9.3.3");
             if (!volume.status().isPrimary()) {
                 assertThat(state.isUsable()
                                 && !state.facts().containsKey(VolumeFact.BUSY)
@@ -67,18 +67,24 @@ class DrbdVolumeTest {
             """)
     void tellsWhichReplicasAHostReadsAndWrites(String name, ReadResult result, String read, String current)
             throws IOException {
-        DiskAnswer state = volume(name).state();
+        DiskAnswer state = volume(name).state("9.3.3");
 
         assertThat(state.result()).isEqualTo(result);
         assertThat(state.facts().get(VolumeFact.READ_REPLICAS)).isEqualTo(read);
         assertThat(state.facts().get(VolumeFact.CURRENT_REPLICAS)).isEqualTo(current);
     }
 
+    @ParameterizedTest
+    @CsvSource({"9.1.19, HUNG", "9.1.20, FROZEN", "9.2.4, HUNG", "9.2.9, FROZEN"})
+    void aSuspendedVolumeHangsIfItsDrbdCannotFailTheWrites(String version, ReadResult result) throws IOException {
+        assertThat(volume("suspend-io/kvm1").state(version).result()).isEqualTo(result);
+    }
+
     @Test
     void aMigrationNeedsTwoPrimaries() throws IOException {
-        assertThat(volume("healthy/kvm1").state().facts().get(VolumeFact.NO_MIGRATION))
+        assertThat(volume("healthy/kvm1").state("9.3.3").facts().get(VolumeFact.NO_MIGRATION))
                 .isNotEmpty();
-        assertThat(volume("two-primaries-allowed/kvm1").state().facts().get(VolumeFact.NO_MIGRATION))
+        assertThat(volume("two-primaries-allowed/kvm1").state("9.3.3").facts().get(VolumeFact.NO_MIGRATION))
                 .isEmpty();
     }
 
@@ -126,8 +132,8 @@ class DrbdVolumeTest {
         UnaryOperator<String> notToKvm1 =
                 show -> show.replaceFirst("allow-two-primaries\\s+yes;(\\s+_name\\s+\"kvm1)", "$1");
 
-        assertThat(volume("two-primaries-allowed/kvm2").state().facts()).doesNotContainKey(VolumeFact.BUSY);
-        assertThat(volume("two-primaries-allowed/kvm2", notToKvm1).state().facts())
+        assertThat(volume("two-primaries-allowed/kvm2").state("9.3.3").facts()).doesNotContainKey(VolumeFact.BUSY);
+        assertThat(volume("two-primaries-allowed/kvm2", notToKvm1).state("9.3.3").facts())
                 .containsKey(VolumeFact.BUSY);
     }
 
@@ -143,7 +149,7 @@ class DrbdVolumeTest {
     @ParameterizedTest
     @CsvSource({"idle/kvm2, false", "idle/kvm3, true"})
     void aDisklessHostSaysSo(String name, boolean isRemote) throws IOException {
-        assertThat(volume(name).state().facts().containsKey(VolumeFact.REMOTE)).isEqualTo(isRemote);
+        assertThat(volume(name).state("9.3.3").facts().containsKey(VolumeFact.REMOTE)).isEqualTo(isRemote);
     }
 
     @ParameterizedTest
@@ -157,7 +163,7 @@ class DrbdVolumeTest {
     void aPeerOutsideTheQuorumMayBecomeOld() throws IOException {
         DrbdVolume volume = volume("healthy/kvm1", show -> show.replaceFirst("_name", "allow-remote-read no;\n_name"));
 
-        assertThat(volume.state().facts()).containsEntry(VolumeFact.CURRENT_REPLICAS, "kvm1,kvm2");
+        assertThat(volume.state("9.3.3").facts()).containsEntry(VolumeFact.CURRENT_REPLICAS, "kvm1,kvm2");
         assertThat(volume.advice("9.3.3")).extracting(Disks.Advice::remedy).contains("remove allow-remote-read no");
     }
 
