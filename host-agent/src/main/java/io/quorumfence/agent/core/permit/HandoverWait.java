@@ -1,5 +1,9 @@
 package io.quorumfence.agent.core.permit;
 
+import io.quorumfence.model.VmId;
+import java.util.Optional;
+import java.util.Map;
+import java.util.TreeMap;
 import io.quorumfence.agent.core.base.Refusal;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.replica.Pending;
@@ -22,6 +26,9 @@ final class HandoverWait {
     private record SourceWanted() implements Pending {}
 
     private final PermitContext agent;
+    /** The record's recent next numbers, each under the time from which this host knew it. */
+    private final TreeMap<Long, Long> numbers = new TreeMap<>();
+
     private long readNs = Timing.NEVER;
     private RefusalStreak streak = RefusalStreak.NONE;
 
@@ -32,6 +39,30 @@ final class HandoverWait {
     void copyFrom(HandoverWait other) {
         streak = other.streak;
         readNs = other.readNs;
+        numbers.putAll(other.numbers);
+    }
+
+    void noteRecord(long nowNs) {
+        long next = agent.record().map(CellRecord::nextNumber).orElse(0L);
+        if (next != numberAt(nowNs)) {
+            numbers.put(nowNs, next);
+        }
+        Optional.ofNullable(numbers.floorKey(nowNs - Migrations.RESERVED_NS))
+                .ifPresent(oldest -> numbers.headMap(oldest).clear());
+    }
+
+    private long numberAt(long ns) {
+        return Optional.ofNullable(numbers.floorEntry(ns)).map(Map.Entry::getValue).orElse(0L);
+    }
+
+    /** A question may reach the core long after the hook has asked it. An owner that is newer is not its source. */
+    StartWait.Way migration(VmId vm, long askedNs) {
+        StartWait.Way way = StartWait.Way.migration(agent.record(), vm, agent.self());
+        return new StartWait.Way(true, 0, Math.min(way.knownBelow(), numberAt(askedNs + firstMomentsNs())));
+    }
+
+    private long firstMomentsNs() {
+        return agent.context.timing().beatNs() / 2;
     }
 
     /**
@@ -52,7 +83,7 @@ final class HandoverWait {
     private boolean seeksSource(StartWait wait, long nowNs) {
         return wait.way().incoming()
                 && !wait.deciding()
-                && nowNs - wait.askedNs() < agent.context.timing().beatNs() / 2
+                && nowNs - wait.askedNs() < firstMomentsNs()
                 && agent.lease.lives(nowNs)
                 && agent.record().stream()
                         .flatMap(record -> record.openPermits(wait.vm()).stream())

@@ -70,7 +70,7 @@ final class HookStarts {
     }
 
     void asked(StartAsked asked, Out out) {
-        Way way = asked.incoming() ? Way.migration(agent.record(), asked.vm(), agent.self()) : Way.START;
+        Way way = asked.incoming() ? handover.migration(asked.vm(), asked.askedNs()) : Way.START;
         asked(new StartWait(asked.reply(), asked.vm(), asked.askedNs(), way), asked.remains(), out);
     }
 
@@ -91,6 +91,7 @@ final class HookStarts {
     }
 
     void progress(long nowNs, Out out) {
+        handover.noteRecord(nowNs);
         if (starts.isEmpty()) {
             extraNs = 0;
         } else {
