@@ -67,21 +67,15 @@ final class DefinitionWatch {
     /** An enforcing hook lets a start by hand or by autostart pass. */
     void startsByHand(SimHost on, VmSpec spec) {
         VmId vm = spec.vm();
-        boolean hasRunHere = history.last(vm, change -> change.host == on && isRun(change))
-                .filter(VmChange::isNoticed)
-                .isPresent();
-        boolean wasTakenAway = hasRunHere
-                && history.last(vm, change -> change.host == on)
+        boolean wasTakenAway = history.last(vm, change -> change.host == on)
                         .filter(change -> !change.endsTheWish() && change.spec.equals(spec))
+                        .isPresent()
+                && history.last(vm, change -> change.host == on && isRun(change))
+                        .filter(VmChange::isNoticed)
                         .isPresent();
         if (!on.spares(vm)) {
-            // Unless an agent has seen the VM use it, a local file may be its owner's fresh copy of the same path.
             List<VmChange> later = after(spec).stream()
                     .filter(change -> change.kind != Kind.STOP)
-                    .filter(change -> hasRunHere
-                            || change.endsTheWish()
-                            || spec.disk().place() == SimImages.SHARED
-                            || !change.spec.disk().path().equals(spec.disk().path()))
                     .toList();
             judge(
                     on,

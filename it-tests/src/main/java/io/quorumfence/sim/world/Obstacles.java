@@ -78,7 +78,7 @@ public final class Obstacles {
     public Optional<String> missingInBeat(SimHost host) {
         // A host that an operator has disarmed keeps its watchdog until a majority has heard of that.
         boolean mustEnd = cell.arms(host)
-                && !host.handled
+                && (!host.handled || host.isRearmed)
                 && host.keeper.isBounded()
                 && host.vms.all().stream().anyMatch(vm -> !host.spares(vm));
         return beats(host)

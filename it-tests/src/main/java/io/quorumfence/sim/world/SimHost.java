@@ -69,6 +69,9 @@ public final class SimHost {
     /** An operator has switched its reaction off or on again. */
     public boolean handled;
 
+    /** The host has confirmed an {@code arm}, and no {@code disarm} can arrive after it. */
+    boolean isRearmed;
+
     /** What he said of that, and has no answer to yet. */
     int wordsUnderWay;
 

@@ -37,13 +37,17 @@ public final class SimOperators {
     /** {@code qf cell disarm --host} and {@code qf cell arm --host}. */
     public void react(SimHost host, boolean on) {
         host.handled = true;
-        host.wordsUnderWay++;
+        host.isRearmed = false;
+        boolean isOnlyWord = host.wordsUnderWay++ == 0;
         cell.calls.call(
                 cell.faults.gates(),
                 host,
                 id -> new RequestObservation.ReactionAsked(id, on, NAME),
-                // Without an answer it may still arrive, later than the next one.
-                reply -> cell.time.after(reply == null ? AGAIN_NS : 0, () -> host.wordsUnderWay--));
+                reply -> {
+                    host.isRearmed = on && isOnlyWord && host.wordsUnderWay == 1 && reply instanceof ReplyCommand.ReplyReaction;
+                    // Without an answer it may still arrive, later than the next one.
+                    cell.time.after(reply == null ? AGAIN_NS : 0, () -> host.wordsUnderWay--);
+                });
     }
 
     /** {@code qf cell hold}, whoever hears it; 0 releases. */

@@ -1,5 +1,6 @@
 package io.quorumfence.model.recovery;
 
+import java.util.function.ToLongFunction;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
@@ -619,12 +620,22 @@ public final class Catalog {
         if (change != null && !has(change)) {
             return Optional.of(change.by());
         }
-        long known = Math.max(vm(vm).map(VmEntry::stamp).orElse(0L), change == null ? 0 : change.stamp());
+        return mayHaveOmitted(vm, this::reached).or(() -> mayHaveRerunOlder(vm, lastRun(vm)));
+    }
+
+    /**
+     * A host whose beats have spoken of changes without naming their VMs, so that one may be this VM's latest.
+     *
+     * @param reached the stamp up to which the reader has all changes of a host
+     */
+    public Optional<HostId> mayHaveOmitted(VmId vm, ToLongFunction<HostId> reached) {
+        long known = Math.max(
+                vm(vm).map(VmEntry::stamp).orElse(0L),
+                announced.find(vm).map(Change::stamp).orElse(0L));
         return omitted.since(0).stream()
-                .filter(gap -> gap.stamp() > reached(gap.host()) && gap.stamp() > known)
+                .filter(gap -> gap.stamp() > reached.applyAsLong(gap.host()) && gap.stamp() > known)
                 .map(Progress::host)
-                .findFirst()
-                .or(() -> mayHaveRerunOlder(vm, lastRun(vm)));
+                .findFirst();
     }
 
     /** The change of a stopped VM is in its author's copy, whose version then exceeds the change's stamp. */

@@ -96,6 +96,13 @@ final class RequestedStart implements Pursuit {
     public void check(Pass pass) {
         HostId host = runsOn(pass).orElse(null);
         boolean isNew = request.isOvertaken(pass);
+        if (isNew && host == null) {
+            // A coordinator that has died with that host may have reported success already.
+            lostWith(pass)
+                    .filter(request.asked::allows)
+                    .ifPresent(lost ->
+                            request.succeed(lost, "that host has failed since, and recovery restarts it", pass.nowNs));
+        }
         if (host == null || !pass.facts.isListed(vm) || (!isNew && (isStopping(pass) || !hasConfirmed(pass, host)))) {
             return;
         }
@@ -131,7 +138,6 @@ final class RequestedStart implements Pursuit {
     public void pursue(Pass pass) {
         inquiry.send(pass);
         Optional<HostId> host = runsOn(pass);
-        Optional<HostId> lostWith = lostWith(pass).filter(request.asked::allows);
         if (pass.facts.ignored().contains(vm)) {
             request.withdraw("its class is ignore, so it gets no permit; use virsh start", pass.nowNs);
         } else if (host.isPresent()) {
@@ -139,9 +145,6 @@ final class RequestedStart implements Pursuit {
                     isStopping(pass)
                             ? "its guest is still being shut down"
                             : "it runs on " + host.get() + " by the catalog, and that host has not confirmed it");
-        } else if (request.isOvertaken(pass) && lostWith.isPresent()) {
-            // A coordinator that has died with that host may have reported success already.
-            request.succeed(lostWith.get(), "that host has failed since, and recovery restarts it", pass.nowNs);
         } else if (request.isOvertaken(pass)
                 || (request.intent().target().wasRunning() && pass.catalog.isStopped(vm))) {
             request.block("it has started and ended again, or has changed; see qf explain vm", pass.nowNs);
@@ -232,9 +235,17 @@ final class RequestedStart implements Pursuit {
                 return false;
             }
         }
+        // Another coordinator may have seen the new run in its host's status, and have reported success.
+        boolean awaitsStatus = request.isOvertaken(pass)
+                && pass.catalog
+                        .vm(vm)
+                        .filter(entry -> pass.runs(entry) && request.asked.allows(entry.at().host()))
+                        .isPresent();
+        if (awaitsStatus && request.leftMs(pass.nowNs) > 0) {
+            return false;
+        }
         Optional<HostId> host = request.mayStart(pass, false);
         if (host.isPresent() && request.leftMs(pass.nowNs) < 0 && request.hasTakenEffect(pass.nowNs)) {
-
             String why = "the agent of " + host.get()
                     + " got the order and has not told its result, so the VM may run there";
             request.change(

@@ -31,6 +31,7 @@ public final class Holds {
         Optional<Machine.Hold> known = catalog.hold(entry);
         return known.filter(hold -> hold.code().equals(Machine.Hold.BEHIND))
                 .or(() -> unshared(entry))
+                .or(() -> catalog.mayHaveOmitted(entry.vm(), this::reachedByAgents).map(Machine.Hold::missedFrom))
                 .or(() -> known);
     }
 
@@ -44,6 +45,15 @@ public final class Holds {
                                         host -> host.getValue().isOlder() || confirmations.has(host.getKey(), change)))
                 .map(change -> new Machine.Hold(
                         Machine.Hold.BEHIND, change.by() + " made a change that has not reached the other hosts"));
+    }
+
+    /** This coordinator may have changes that every agent lacks, and each of them would then refuse the start. */
+    private long reachedByAgents(HostId author) {
+        return reports.entrySet().stream()
+                .mapToLong(host ->
+                        host.getValue().isOlder() ? Long.MAX_VALUE : confirmations.reached(host.getKey(), author))
+                .max()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** The reason, and what an operator can do. */

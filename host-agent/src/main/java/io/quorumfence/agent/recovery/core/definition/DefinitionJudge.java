@@ -212,7 +212,6 @@ final class DefinitionJudge {
         VmEntry entry = entries.vm(copy.vm()).orElse(null);
         if (entry == null
                 || entry.home().equals(self)
-                || copy.run() == 0
                 || copy.run() >= entry.run()
                 || copy.runsIn(bootId)
                 || copy.isEditOf(entry)
