@@ -39,15 +39,11 @@ public final class SimOperators {
         host.handled = true;
         host.isRearmed = false;
         boolean isOnlyWord = host.wordsUnderWay++ == 0;
-        cell.calls.call(
-                cell.faults.gates(),
-                host,
-                id -> new RequestObservation.ReactionAsked(id, on, NAME),
-                reply -> {
-                    host.isRearmed = on && isOnlyWord && host.wordsUnderWay == 1 && reply instanceof ReplyCommand.ReplyReaction;
-                    // Without an answer it may still arrive, later than the next one.
-                    cell.time.after(reply == null ? AGAIN_NS : 0, () -> host.wordsUnderWay--);
-                });
+        cell.calls.call(cell.faults.gates(), host, id -> new RequestObservation.ReactionAsked(id, on, NAME), reply -> {
+            host.isRearmed = on && isOnlyWord && host.wordsUnderWay == 1 && reply instanceof ReplyCommand.ReplyReaction;
+            // Without an answer it may still arrive, later than the next one.
+            cell.time.after(reply == null ? AGAIN_NS : 0, () -> host.wordsUnderWay--);
+        });
     }
 
     /** {@code qf cell hold}, whoever hears it; 0 releases. */

@@ -1,6 +1,5 @@
 package io.quorumfence.model.recovery;
 
-import java.util.function.ToLongFunction;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,17 +1,17 @@
 package io.quorumfence.agent.core.permit;
 
-import io.quorumfence.model.VmId;
-import java.util.Optional;
-import java.util.Map;
-import java.util.TreeMap;
 import io.quorumfence.agent.core.base.Refusal;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.replica.Pending;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.RefusalStreak;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.CellRecord;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Delays a refusal that may rest on old news. A script that stops or starts a VM on one host and then starts or
@@ -52,7 +52,9 @@ final class HandoverWait {
     }
 
     private long numberAt(long ns) {
-        return Optional.ofNullable(numbers.floorEntry(ns)).map(Map.Entry::getValue).orElse(0L);
+        return Optional.ofNullable(numbers.floorEntry(ns))
+                .map(Map.Entry::getValue)
+                .orElse(0L);
     }
 
     /** A question may reach the core long after the hook has asked it. An owner that is newer is not its source. */

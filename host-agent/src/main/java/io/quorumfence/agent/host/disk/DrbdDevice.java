@@ -37,7 +37,11 @@ final class DrbdDevice implements StorageKind {
         Function<Disk, Optional<DrbdVolume>> volumes = volumes(programs);
         String version = version(disks);
         for (int i = 0; i < disks.size(); i++) {
-            answer.accept(volumes.apply(disks.get(i)).map(volume -> volume.state(version)).orElse(NOT_SHOWN), i);
+            answer.accept(
+                    volumes.apply(disks.get(i))
+                            .map(volume -> volume.state(version))
+                            .orElse(NOT_SHOWN),
+                    i);
         }
     }
 
@@ -52,8 +56,7 @@ final class DrbdDevice implements StorageKind {
     @Override
     public List<Disks.Advice> advice(List<Disk> disks, CellConfig cell, DiskPrograms programs) {
         return DrbdVolume.advice(
-                disks.stream().map(volumes(programs)).flatMap(Optional::stream).toList(),
-                version(disks));
+                disks.stream().map(volumes(programs)).flatMap(Optional::stream).toList(), version(disks));
     }
 
     private static Function<Disk, Optional<DrbdVolume>> volumes(DiskPrograms programs) {

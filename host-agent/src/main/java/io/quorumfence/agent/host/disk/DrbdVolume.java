@@ -34,7 +34,8 @@ record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions optio
         Optional<String> whyNot = whyNot();
         if (whyNot.isPresent()) {
             // On such a version a killed VM cannot end, and one that stays goes on when the quorum returns.
-            boolean hangs = result == ReadResult.FROZEN && CANNOT_FAIL_WRITES.matcher(moduleVersion).matches();
+            boolean hangs = result == ReadResult.FROZEN
+                    && CANNOT_FAIL_WRITES.matcher(moduleVersion).matches();
             return new DiskAnswer(hangs ? ReadResult.HUNG : result, whyNot.get());
         }
         Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);

@@ -133,7 +133,9 @@ class DrbdVolumeTest {
                 show -> show.replaceFirst("allow-two-primaries\\s+yes;(\\s+_name\\s+\"kvm1)", "$1");
 
         assertThat(volume("two-primaries-allowed/kvm2").state("9.3.3").facts()).doesNotContainKey(VolumeFact.BUSY);
-        assertThat(volume("two-primaries-allowed/kvm2", notToKvm1).state("9.3.3").facts())
+        assertThat(volume("two-primaries-allowed/kvm2", notToKvm1)
+                        .state("9.3.3")
+                        .facts())
                 .containsKey(VolumeFact.BUSY);
     }
 
@@ -149,7 +151,8 @@ class DrbdVolumeTest {
     @ParameterizedTest
     @CsvSource({"idle/kvm2, false", "idle/kvm3, true"})
     void aDisklessHostSaysSo(String name, boolean isRemote) throws IOException {
-        assertThat(volume(name).state("9.3.3").facts().containsKey(VolumeFact.REMOTE)).isEqualTo(isRemote);
+        assertThat(volume(name).state("9.3.3").facts().containsKey(VolumeFact.REMOTE))
+                .isEqualTo(isRemote);
     }
 
     @ParameterizedTest

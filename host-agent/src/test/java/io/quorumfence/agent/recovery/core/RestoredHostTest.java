@@ -1,6 +1,5 @@
 package io.quorumfence.agent.recovery.core;
 
-import io.quorumfence.model.recovery.BeatMarks;
 import static io.quorumfence.agent.recovery.core.CoreHost.H1;
 import static io.quorumfence.agent.recovery.core.CoreHost.H2;
 import static io.quorumfence.agent.recovery.core.CoreHost.VM;
@@ -10,6 +9,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.StoredVm;
@@ -90,7 +90,10 @@ class RestoredHostTest {
         assertThat(restored.core.disks().admit(start, Map.of(), restored.cell(), 0))
                 .isEmpty();
 
-        assertThat(restored.core.startRefusal(VM, restored.cell())).get().asString().contains("has lost a part");
+        assertThat(restored.core.startRefusal(VM, restored.cell()))
+                .get()
+                .asString()
+                .contains("has lost a part");
     }
 
     @Test
@@ -99,7 +102,10 @@ class RestoredHostTest {
         scanOldDefinition();
         scanWithOldDisk("<old memory='more'/>");
 
-        assertThat(restored.core.startRefusal(VM, restored.cell())).get().asString().contains("has lost a part");
+        assertThat(restored.core.startRefusal(VM, restored.cell()))
+                .get()
+                .asString()
+                .contains("has lost a part");
     }
 
     @Test

@@ -239,7 +239,8 @@ final class RequestedStart implements Pursuit {
         boolean awaitsStatus = request.isOvertaken(pass)
                 && pass.catalog
                         .vm(vm)
-                        .filter(entry -> pass.runs(entry) && request.asked.allows(entry.at().host()))
+                        .filter(entry -> pass.runs(entry)
+                                && request.asked.allows(entry.at().host()))
                         .isPresent();
         if (awaitsStatus && request.leftMs(pass.nowNs) > 0) {
             return false;

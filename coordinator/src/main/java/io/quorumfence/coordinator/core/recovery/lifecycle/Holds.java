@@ -31,7 +31,8 @@ public final class Holds {
         Optional<Machine.Hold> known = catalog.hold(entry);
         return known.filter(hold -> hold.code().equals(Machine.Hold.BEHIND))
                 .or(() -> unshared(entry))
-                .or(() -> catalog.mayHaveOmitted(entry.vm(), this::reachedByAgents).map(Machine.Hold::missedFrom))
+                .or(() -> catalog.mayHaveOmitted(entry.vm(), this::reachedByAgents)
+                        .map(Machine.Hold::missedFrom))
                 .or(() -> known);
     }
 
