@@ -59,7 +59,7 @@ begin() { # PACKAGE
     printf 'Quorumfence\n\nCopyright (c) %s the authors of Quorumfence\nLicense: Apache-2.0\n' \
       "$(date -d "@$SOURCE_DATE_EPOCH" +%Y)"
     printf ' On Debian systems the text is in /usr/share/common-licenses/Apache-2.0.\n'
-    printf ' The libraries below /usr/share/quorumfence have licences of their own; see the project of each.\n'
+    printf ' The libraries below /usr/share/quorumfence have licences of their own, which third-party.txt lists.\n'
   } >"$documents/copyright"
   {
     printf '%s (%s) unstable; urgency=medium\n\n  * See /usr/share/doc/%s/CHANGELOG.md.gz.\n\n' "$1" "$version" "$1"
@@ -71,6 +71,7 @@ begin() { # PACKAGE
 program() { # MODULE: its jar and the jars it needs
   mkdir -p "$root/usr/share/quorumfence/$1"
   cp -r "$home/$1/target/$1.jar" "$home/$1/target/lib" "$root/usr/share/quorumfence/$1"
+  cp "$home/$1/target/THIRD-PARTY.txt" "$root/usr/share/doc/$package/third-party.txt"
 }
 
 units() {

@@ -86,6 +86,9 @@ class PackagesTest {
     @Test
     void whatIsInstalledSaysWhatItIsAndReadsItsConfiguration() {
         assertThat(host.check(INSTALL_COORDINATOR + "qf --help")).contains("Usage: qf", "start-request");
+        assertThat(host.check("cat /usr/share/doc/quorumfence-agent/third-party.txt"))
+                .contains("com.hazelcast:hazelcast:", "org.libvirt:libvirt:")
+                .doesNotContain("junit");
         assertThat(host.check("qf-agent")).contains("Usage: qf-agent", "storage-init");
         assertThat(host.check("cp /usr/share/doc/quorumfence-agent/examples/agent.yaml /etc/quorumfence\n"
                         + "qf-agent keys /run/keys kvm1 && cp -r /run/keys/kvm1/. /etc/quorumfence\n"
