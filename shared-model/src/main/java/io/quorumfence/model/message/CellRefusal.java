@@ -59,11 +59,14 @@ public enum CellRefusal implements RefusalCode {
             "not-configured",
             "The host is missing from members in agent.yaml, or is not next in that list.",
             "Append it to members on every host, reload the agents and retry."),
-    HOST_REMOVED("host-removed", "The host was removed from the cell.", "Add it again with qf cell add-host HOST."),
+    HOST_REMOVED(
+            "host-removed",
+            "The host was removed from the cell.",
+            "Add it again, as docs/reference/members.md describes."),
     STILL_MEMBER(
             "still-member",
             "The host is still a member of the cell.",
-            "Run qf cell remove-host HOST --why TEXT first."),
+            "Remove it first, as docs/reference/members.md describes."),
     VMS_PRESENT("vms-present", "The host has VMs or cannot list them.", "Migrate or stop its VMs, ignored ones too."),
     LAST_HOST("last-host", "No other host of the cell has joined.", "Start another host's agent first."),
     NOT_PROVEN_OFF(
@@ -90,7 +93,7 @@ public enum CellRefusal implements RefusalCode {
     TOO_MANY_LEAVING(
             "too-many-leaving",
             "Too many VMs are becoming protected at once.",
-            "Retry when qf vm list shows them as protected."),
+            "Retry when qf vms shows them as protected."),
     STILL_IGNORED("still-ignored", "The VM's class is still ignore.", "Run qf vm class VM protected --why TEXT first.");
 
     private final String code;
