@@ -16,7 +16,7 @@ steps:
   - virsh: {on: h1, vm: v1, say: "define {here}/v1.xml"}
   - virsh: {on: h1, vm: v1, say: "start v1"}
   - await-recovery: {vm: v1, is: running, on: h1}
-  - qf: {say: plan --drain h1 --json, mentions: ['"to" : "h2"'], within: 20s} # h2 has checked the new VM's disk
+  - qf: {say: plan --drain h1 -o json, mentions: ['"destination" : "h2"'], within: 20s} # h2 has checked the new VM's disk
   - qf: {say: "host drain h1 --wait 30s", mentions: [DRAINED]}
   - await: {process: {vm: v1, on: h3}, within: 5s}
   - shell: {on: h2, run: cat /var/lib/libvirt/refused, mentions: [v1 migrate]}
