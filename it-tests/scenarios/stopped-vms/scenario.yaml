@@ -42,6 +42,9 @@ steps:
   - qf: {say: vm start web h1, mentions: ["RUNNING: VM web runs on h1"]}
   - shell: {on: h1, run: virsh dominfo web; virsh snapshot-list web, mentions: ["20480", monday], within: 10s}
   - qf: {say: vm start web, mentions: [already running]}
+  - qf: {say: vm start web -o json, mentions: ['"changed" : false']}
+  - qf: {say: vm stop web -o json, mentions: ['"changed" : true']}
+  - qf: {say: vm start web h1 -o json, mentions: ['"changed" : true']}
   - qf: {say: vm start rival, ends: 3, mentions: [VM web uses its disk]}
   - qf: {say: vm start local h2, ends: 3, mentions: [local to h1]}
   - qf: {say: vm start late, ends: 3, mentions: [late.qcow2]}

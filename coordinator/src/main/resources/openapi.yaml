@@ -1356,7 +1356,7 @@ components:
         why: {type: string}
     IntentState:
       type: object
-      required: [id, vm, goal, by, why, remainingMs, state, code, detail, partners]
+      required: [id, vm, goal, by, why, remainingMs, state, code, detail, changed, partners]
       properties:
         id: {type: string}
         vm: {$ref: "#/components/schemas/VmId"}
@@ -1368,6 +1368,7 @@ components:
         host: {type: string, description: "Where the VM is to be, or is once the intent is done"}
         code: {type: string, description: The reason code of a failure}
         detail: {type: string, description: "What it waits for, or why it has failed"}
+        changed: {type: boolean, description: "False while it is open, and if the VM was already as the command wanted it"}
         partners: {type: array, items: {type: string}, description: The names of the VMs that migrate with it}
     VmStop:
       type: object
@@ -1587,6 +1588,7 @@ components:
         cell: {$ref: "#/components/schemas/CellId"}
         host: {$ref: "#/components/schemas/HostId"}
         drained: {type: boolean}
+        changed: {type: boolean, description: Whether a drain or a resume has changed the field drained}
     HoldRequest:
       type: object
       additionalProperties: false

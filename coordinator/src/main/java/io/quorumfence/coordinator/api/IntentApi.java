@@ -78,6 +78,9 @@ final class IntentApi {
         VmIntent intent = request.intent();
         VmIntent.Result result = request.outcome()
                 .orElseGet(() -> new VmIntent.Result(Stage.OPEN, intent.wish().host(), "", request.progress()));
+        boolean hasChanged = catalog.lastRun(intent.vm()) > intent.target().run()
+                || (intent.goal() != Goal.START && intent.target().wasRunning())
+                || intent.goal() == Goal.MOVE;
         return new IntentState(
                 intent.id(),
                 intent.vm().toString(),
@@ -89,6 +92,7 @@ final class IntentApi {
                 result.host() == null ? null : result.host().value(),
                 result.code(),
                 result.detail(),
+                result.stage() == Stage.DONE && hasChanged,
                 intent.target().partners().stream()
                         .flatMap(other -> catalog.vm(other).stream())
                         .map(entry -> entry.profile().name())

@@ -155,6 +155,7 @@ public final class RecoveryApi {
             if (drained && body.returnVms() != null) {
                 throw new BadBody("returnVms applies only to a resume");
             }
+            boolean changes = catalog.isDrained(one.host()) != drained;
             boolean returnVms = Objects.requireNonNullElse(
                     body.returnVms(),
                     loop.planner().settings().moves().returnVms() != RecoverySettings.ReturnVms.NEVER);
@@ -162,7 +163,7 @@ public final class RecoveryApi {
                     request,
                     loop.edit(MoveEdits.drain(catalog, drain, returnVms)),
                     () -> new Receipts.DrainState(
-                            view.state().cell().value(), one.host().value(), drained));
+                            view.state().cell().value(), one.host().value(), drained, changes));
         });
     }
 

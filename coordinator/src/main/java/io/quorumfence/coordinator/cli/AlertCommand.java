@@ -9,9 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code qf alert}. */
@@ -33,8 +32,8 @@ final class AlertCommand {
         @SuppressWarnings("NullAway.Init")
         private AlertCommand parent;
 
-        @Option(names = "--cell", paramLabel = "CELL", description = "only this cell")
-        private @Nullable String cell;
+        @Mixin
+        private CellOption cell = new CellOption();
 
         @Override
         public Integer call() {
@@ -64,7 +63,7 @@ final class AlertCommand {
                     .connection(address)
                     .send(
                             "POST",
-                            "/v1/notifications/test" + Text.inCell(cell),
+                            "/v1/notifications/test" + Text.inCell(cell.name),
                             new JsonObject(),
                             Duration.ofSeconds(90));
             if (answer.status() == 404) {
@@ -81,7 +80,7 @@ final class AlertCommand {
                 throw new CliFault(
                         Exit.USAGE,
                         "the coordinator at " + address + " has no receivers"
-                                + (cell == null ? "" : " for cell " + cell)
+                                + (cell.name == null ? "" : " for cell " + cell.name)
                                 + "; add some to the cell file and run qf cell apply");
             }
             return results;

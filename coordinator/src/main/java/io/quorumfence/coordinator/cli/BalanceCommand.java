@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,8 +39,8 @@ final class BalanceCommand implements Callable<Integer> {
             description = "do not ask; needed in a timer")
     private boolean yes;
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
     @Mixin
     private MoveWait wait = new MoveWait();
@@ -50,7 +49,7 @@ final class BalanceCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Qf qf = RecoveryScreens.root(spec);
         long waitNs = wait.limitNs();
-        CoordinatorClient.Answer answer = qf.client().look("/v1/balance" + Text.inCell(cell), PLAN_LIMIT);
+        CoordinatorClient.Answer answer = qf.client().look("/v1/balance" + Text.inCell(cell.name), PLAN_LIMIT);
         if (answer.status() != 200) {
             throw Received.fault(answer, "NOT BALANCED: ");
         }
@@ -114,14 +113,14 @@ final class BalanceCommand implements Callable<Integer> {
         CoordinatorClient.Answer answer = new Wait(qf, Long.MAX_VALUE)
                 .until(Wait.PATIENCE, () -> {
                     var tried = qf.client()
-                            .post("/v1/vms/" + first.vm() + "/balance" + Text.inCell(cell), step, Duration.ZERO);
+                            .post("/v1/vms/" + first.vm() + "/balance" + Text.inCell(cell.name), step, Duration.ZERO);
                     return new Wait.Look<>(tried, tried.status() != 409, true, List.of());
                 })
                 .value();
         if (answer.status() != 200) {
             throw Received.fault(answer, "BALANCE STOPPED before " + names + ": ");
         }
-        Wait.Look<IntentState> result = waiting.forIntent(answer, cell, OlderCoordinator.migrating(first));
+        Wait.Look<IntentState> result = waiting.forIntent(answer, cell.name, OlderCoordinator.migrating(first));
         if (result.exit() == Exit.PENDING) {
             throw new CliFault(
                     Exit.PENDING,

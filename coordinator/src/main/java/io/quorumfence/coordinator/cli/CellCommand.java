@@ -22,6 +22,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
@@ -61,8 +62,8 @@ final class CellCommand {
                 description = "coordinator.yaml with the agents and a certificate; default ${DEFAULT-VALUE}")
         private Path config = Path.of("/etc/quorumfence/coordinator.yaml");
 
-        @Option(names = "--cell", paramLabel = "CELL", description = "needed when the file names several")
-        private @Nullable String cell;
+        @Mixin
+        private CellOption cell = new CellOption();
 
         @Option(names = "--host", paramLabel = "HOST", description = "only this host")
         private @Nullable String host;
@@ -137,11 +138,12 @@ final class CellCommand {
 
     private static List<AgentAddress> agents(CoordinatorConfig config, Target target) {
         Map<CellId, List<AgentAddress>> cells = config.cells();
-        if (target.cell == null && cells.size() != 1) {
+        if (target.cell.name == null && cells.size() != 1) {
             throw new CliFault(Exit.USAGE, "--cell is missing; the file names " + cells.keySet());
         }
         List<AgentAddress> agents = cells.entrySet().stream()
-                .filter(entry -> target.cell == null || entry.getKey().value().equals(target.cell))
+                .filter(entry ->
+                        target.cell.name == null || entry.getKey().value().equals(target.cell.name))
                 .flatMap(entry -> entry.getValue().stream())
                 .filter(agent -> target.host == null || agent.host().value().equals(target.host))
                 .toList();

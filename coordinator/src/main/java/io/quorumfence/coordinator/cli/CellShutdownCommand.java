@@ -125,6 +125,6 @@ final class CellShutdownCommand implements Callable<Integer> {
     }
 
     private String path(String below) {
-        return "/v1/shutdown" + below + Text.inCell(options.cell);
+        return "/v1/shutdown" + below + Text.inCell(options.cell.name);
     }
 }

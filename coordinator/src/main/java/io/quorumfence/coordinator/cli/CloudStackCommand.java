@@ -7,9 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code qf cloudstack}. */
@@ -21,17 +20,18 @@ final class CloudStackCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "only this cell")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
     @Override
     public Integer call() {
         Received<CloudStackReport> page =
-                Received.get(qf, "/v1/cloudstack" + Text.inCell(cell), CloudStackReport.class);
+                Received.get(qf, "/v1/cloudstack" + Text.inCell(cell.name), CloudStackReport.class);
         if (page.value().cells().isEmpty()) {
             throw new CliFault(
                     Exit.USAGE,
-                    "this coordinator runs with no cloudstack section" + (cell == null ? "" : " for cell " + cell));
+                    "this coordinator runs with no cloudstack section"
+                            + (cell.name == null ? "" : " for cell " + cell.name));
         }
         return CellPages.show(qf, page, page.value().cells(), CloudStackCommand::isWell, this::lines);
     }

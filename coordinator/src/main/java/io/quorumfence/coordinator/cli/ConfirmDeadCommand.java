@@ -36,8 +36,8 @@ final class ConfirmDeadCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private NamedHost host;
 
-    @Option(names = "--by", paramLabel = "NAME", description = "who confirms it; default: the current user")
-    private String by = System.getProperty("user.name", "unknown");
+    @Mixin
+    private ByOption by = new ByOption();
 
     @Option(
             names = "--why",
@@ -72,7 +72,7 @@ final class ConfirmDeadCommand implements Callable<Integer> {
         }
         dialog.confirm(statement(shown), confirmed, "NOT confirmed: ");
         Requests.Confirmation body = new Requests.Confirmation(
-                host.name(), life.counter(), String.valueOf(life.bootId()), by, why, overrideStorm);
+                host.name(), life.counter(), String.valueOf(life.bootId()), by.name, why, overrideStorm);
         Answer answer = parent.qf().client().post(host.path("/confirm-dead"), ApiJson.object(body), Duration.ZERO);
         if (answer.status() != 202) {
             throw Received.fault(answer, "NOT confirmed: ");

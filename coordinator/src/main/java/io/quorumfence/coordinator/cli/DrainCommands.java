@@ -33,15 +33,19 @@ final class DrainCommands {
         @SuppressWarnings("NullAway.Init")
         private NamedHost host;
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who does it; default: the current user")
-        private String by = System.getProperty("user.name", "unknown");
+        @Mixin
+        private ByOption by = new ByOption();
 
         @Option(names = "--why", paramLabel = "TEXT", description = "shown by qf recovery")
         private String why = "";
 
         Received<Receipts.DrainState> send(Qf qf, String action, @Nullable Boolean returnVms) {
             return Received.change(
-                    qf, host.path(action), new Requests.DrainChange(by, why, returnVms), Receipts.DrainState.class, "");
+                    qf,
+                    host.path(action),
+                    new Requests.DrainChange(by.name, why, returnVms),
+                    Receipts.DrainState.class,
+                    "");
         }
     }
 

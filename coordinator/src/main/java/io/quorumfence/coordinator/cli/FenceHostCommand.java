@@ -30,8 +30,8 @@ final class FenceHostCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private NamedHost host;
 
-    @Option(names = "--by", paramLabel = "NAME", description = "who orders it; default: the current user")
-    private String by = System.getProperty("user.name", "unknown");
+    @Mixin
+    private ByOption by = new ByOption();
 
     @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the history and the journals")
     @SuppressWarnings("NullAway.Init")
@@ -61,8 +61,8 @@ final class FenceHostCommand implements Callable<Integer> {
         Text.orNone(shown.vmConditions()).forEach(vm -> statement.add("  " + Text.vm(vm.vm(), vm.name())));
         statement.add("qf plan --lose " + host.name() + " shows whether other hosts can take them.");
         dialog.confirm(statement, confirmed, REFUSED);
-        CoordinatorClient.Answer answer =
-                qf.client().post(host.path("/fence"), ApiJson.object(new Requests.HostFence(by, why)), Duration.ZERO);
+        CoordinatorClient.Answer answer = qf.client()
+                .post(host.path("/fence"), ApiJson.object(new Requests.HostFence(by.name, why)), Duration.ZERO);
         if (answer.status() != 202) {
             throw Received.fault(answer, REFUSED);
         }

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -32,8 +33,8 @@ final class FenceRequestCommand implements Callable<Integer> {
     @Option(names = "--vm", paramLabel = "VM", description = "ask about this VM only: UUID or libvirt name")
     private @Nullable String vm;
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "needed when several cells have such a host")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
     @Option(names = "--request-id", paramLabel = "ID", description = "repeats or continues an earlier request")
     private @Nullable String requestId;
@@ -47,7 +48,7 @@ final class FenceRequestCommand implements Callable<Integer> {
             throw new CliFault(Exit.USAGE, "name exactly one host: qf fence-request HOST");
         }
         Requests.Fence body = new Requests.Fence(
-                Objects.requireNonNullElse(host, String.valueOf(hostOption)), vm, cell, requestId, wait);
+                Objects.requireNonNullElse(host, String.valueOf(hostOption)), vm, cell.name, requestId, wait);
         return StartRequestCommand.print(
                 qf,
                 qf.client()

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
@@ -28,11 +29,11 @@ final class HoldCommand implements Runnable {
     @Option(names = "--release", description = "end the hold now")
     private boolean release;
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
-    @Option(names = "--by", paramLabel = "NAME", description = "who does it; default: the current user")
-    private String by = System.getProperty("user.name", "unknown");
+    @Mixin
+    private ByOption by = new ByOption();
 
     @Option(names = "--why", paramLabel = "TEXT", description = "kept in the history")
     private @Nullable String why;
@@ -45,11 +46,11 @@ final class HoldCommand implements Runnable {
         CoordinatorClient.Answer answer = parent.qf()
                 .client()
                 .post(
-                        (release ? "/v1/hold/release" : "/v1/hold") + Text.inCell(cell),
+                        (release ? "/v1/hold/release" : "/v1/hold") + Text.inCell(cell.name),
                         ApiJson.object(
                                 duration == null
-                                        ? new Requests.HoldRelease(by, why)
-                                        : new Requests.Hold(duration, by, why)),
+                                        ? new Requests.HoldRelease(by.name, why)
+                                        : new Requests.Hold(duration, by.name, why)),
                         Duration.ZERO);
         if (ApiRefusal.NOT_FOUND.is(answer.text("code"))) {
             throw new CliFault(Exit.UNAVAILABLE, "this coordinator is of an earlier release, which has no hold");

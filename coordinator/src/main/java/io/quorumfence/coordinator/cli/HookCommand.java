@@ -5,9 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code qf hook status}: whether libvirt starts VMs under claims only, on every host. */
@@ -29,17 +28,17 @@ final class HookCommand {
         @SuppressWarnings("NullAway.Init")
         private HookCommand parent;
 
-        @Option(names = "--cell", paramLabel = "CELL")
-        private @Nullable String cell;
+        @Mixin
+        private CellOption cell = new CellOption();
 
         @Override
         public Integer call() {
             Received<HostReports.HookPage> page =
-                    Received.get(parent.qf, "/v1/hook" + Text.inCell(cell), HostReports.HookPage.class);
+                    Received.get(parent.qf, "/v1/hook" + Text.inCell(cell.name), HostReports.HookPage.class);
             return CellPages.show(
                     parent.qf,
                     page,
-                    CellPages.some(page.value().cells(), cell),
+                    CellPages.some(page.value().cells(), cell.name),
                     HostReports.CellHooks::inForce,
                     Status::lines);
         }

@@ -63,8 +63,8 @@ final class HostCommand {
         @SuppressWarnings("NullAway.Init")
         private NamedHost host;
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who releases it; default: the current user")
-        private String by = System.getProperty("user.name", "unknown");
+        @Mixin
+        private ByOption by = new ByOption();
 
         @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the host's journal")
         @SuppressWarnings("NullAway.Init")
@@ -75,7 +75,7 @@ final class HostCommand {
             Received.change(
                             parent.qf,
                             host.path("/release"),
-                            new Requests.Release(by, why),
+                            new Requests.Release(by.name, why),
                             Receipts.Released.class,
                             "NOT released: ")
                     .print(parent.qf, List.of("RELEASED host " + host.name() + ": it takes VMs again"));

@@ -4,7 +4,6 @@ import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.message.Phrases;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,11 +19,11 @@ final class MemberCommands {
         @Parameters(index = "0", paramLabel = "HOST", description = "its name in agent.yaml")
         private String host = "";
 
-        @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
-        private @Nullable String cell;
+        @Mixin
+        private CellOption cell = new CellOption();
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who changes it; default: the current user")
-        private String by = System.getProperty("user.name", "unknown");
+        @Mixin
+        private ByOption by = new ByOption();
 
         @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the journal")
         private String why = "";
@@ -32,8 +31,8 @@ final class MemberCommands {
         private void send(Qf qf, String what, boolean off) {
             Received<Receipts.Membership> now = Received.change(
                     qf,
-                    "/v1/members/" + Text.encoded(host) + Text.inCell(cell),
-                    new Requests.MemberChange(what, off ? true : null, by, why),
+                    "/v1/members/" + Text.encoded(host) + Text.inCell(cell.name),
+                    new Requests.MemberChange(what, off ? true : null, by.name, why),
                     Receipts.Membership.class,
                     "NOT changed: ");
             now.print(qf, List.of(line(now.value())));

@@ -1,7 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Which host a command is about, and where the coordinator knows it. */
@@ -10,8 +9,8 @@ final class NamedHost {
     @SuppressWarnings("NullAway.Init")
     private String host;
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "needed when several cells have such a host")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
     String name() {
         return host;
@@ -19,6 +18,6 @@ final class NamedHost {
 
     /** The host's path, with what lies below it. */
     String path(String below) {
-        return "/v1/hosts/" + Text.encoded(host) + below + Text.inCell(cell);
+        return "/v1/hosts/" + Text.encoded(host) + below + Text.inCell(cell.name);
     }
 }

@@ -92,6 +92,6 @@ final class OlderCoordinator {
     }
 
     private IntentState state(String state, String at, String detail) {
-        return new IntentState("", vm, goal.word(), "", "", 0, state, at, "", detail, List.of());
+        return new IntentState("", vm, goal.word(), "", "", 0, state, at, "", detail, state.equals("done"), List.of());
     }
 }

@@ -6,8 +6,8 @@ import io.quorumfence.coordinator.view.Requests;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -35,19 +35,19 @@ final class PermitCommand {
         @Option(names = "--idle", description = "confirms that nothing is starting the VM on its destination")
         private boolean idle;
 
-        @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
-        private @Nullable String cell;
+        @Mixin
+        private CellOption cell = new CellOption();
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who ends it; default: the current user")
-        private String by = System.getProperty("user.name", "unknown");
+        @Mixin
+        private ByOption by = new ByOption();
 
         @Override
         public Integer call() {
             CoordinatorClient.Answer answer = parent.qf
                     .client()
                     .post(
-                            "/v1/permits/" + id + "/end" + Text.inCell(cell),
-                            ApiJson.object(new Requests.PermitEnd(by, idle)),
+                            "/v1/permits/" + id + "/end" + Text.inCell(cell.name),
+                            ApiJson.object(new Requests.PermitEnd(by.name, idle)),
                             Duration.ZERO);
             if (answer.status() != 200 && answer.status() != 202) {
                 throw Received.fault(answer, "NOT ended: ");

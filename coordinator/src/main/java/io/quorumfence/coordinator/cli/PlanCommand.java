@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
@@ -27,8 +28,8 @@ final class PlanCommand implements Callable<Integer> {
     @Option(names = "--drain", paramLabel = "HOST", description = "the host to assume drained")
     private @Nullable String drained;
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
     @Override
     public Integer call() {
@@ -40,7 +41,7 @@ final class PlanCommand implements Callable<Integer> {
                 qf,
                 (lost == null ? "/v1/plan?drain=" : "/v1/plan?lose=")
                         + Text.encoded(host)
-                        + Text.inCell(cell).replace('?', '&'),
+                        + Text.inCell(cell.name).replace('?', '&'),
                 Recovery.LossPlan.class);
         List<PlannedVm> vms = plan.value().vms();
         Table table = new Table().row("VM", "MIB", "TO", "REASON");

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,8 +38,8 @@ final class PowerCommand {
         @SuppressWarnings("NullAway.Init")
         private NamedHost host;
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who orders it; default: the current user")
-        private String by = System.getProperty("user.name", "unknown");
+        @Mixin
+        private ByOption by = new ByOption();
 
         @Option(
                 names = "--why",
@@ -54,7 +53,10 @@ final class PowerCommand {
         public Integer call() {
             Qf qf = parent.qf;
             CoordinatorClient.Answer answer = qf.client()
-                    .post(host.path("/power/trust"), ApiJson.object(new Requests.DeviceTrust(by, why)), Duration.ZERO);
+                    .post(
+                            host.path("/power/trust"),
+                            ApiJson.object(new Requests.DeviceTrust(by.name, why)),
+                            Duration.ZERO);
             if (answer.status() != 200) {
                 throw Received.fault(answer, "NOT cleared: ");
             }
@@ -87,15 +89,15 @@ final class PowerCommand {
         @SuppressWarnings("NullAway.Init")
         private PowerCommand parent;
 
-        @Option(names = "--cell", paramLabel = "CELL")
-        private @Nullable String cell;
+        @Mixin
+        private CellOption cell = new CellOption();
 
         @Override
         public Integer call() {
             Received<HostReports.PowerPage> page =
-                    Received.get(parent.qf, "/v1/power" + Text.inCell(cell), HostReports.PowerPage.class);
+                    Received.get(parent.qf, "/v1/power" + Text.inCell(cell.name), HostReports.PowerPage.class);
             return CellPages.show(
-                    parent.qf, page, CellPages.some(page.value().cells(), cell), Status::isWell, Status::lines);
+                    parent.qf, page, CellPages.some(page.value().cells(), cell.name), Status::isWell, Status::lines);
         }
 
         private static boolean isWell(HostReports.CellPower cell) {

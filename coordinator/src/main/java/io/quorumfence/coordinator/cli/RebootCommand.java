@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -92,8 +93,8 @@ final class RebootCommand implements Callable<Integer> {
     @Option(names = "--cancel", description = "forget an unfinished reboot, and end its drain")
     private boolean cancel;
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
-    private @Nullable String cellName;
+    @Mixin
+    private CellOption cellOption = new CellOption();
 
     /** For quorumfence-reboot.service: the cell, and this host, which has just booted. */
     @Option(names = "--finish", arity = "2", hidden = true)
@@ -110,7 +111,7 @@ final class RebootCommand implements Callable<Integer> {
         if (!finished.isEmpty()) {
             return finish(new RebootApi(qf, finished.get(0)), new RebootHosts(finished.get(1)), patience);
         }
-        RebootApi api = RebootApi.of(qf, cellName);
+        RebootApi api = RebootApi.of(qf, cellOption.name);
         RebootSight cell = api.look();
         RebootHosts hosts = new RebootHosts(self(api, cell));
         RebootSurvey survey = RebootSurvey.of(cell, hosts);

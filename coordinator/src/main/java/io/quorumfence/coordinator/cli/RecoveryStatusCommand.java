@@ -5,9 +5,8 @@ import io.quorumfence.coordinator.view.Recovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code qf recovery}. */
@@ -19,16 +18,16 @@ final class RecoveryStatusCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "only this cell")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
     @Override
     public Integer call() {
-        Received<Recovery> page = Received.get(qf, "/v1/recovery" + Text.inCell(cell), Recovery.class);
+        Received<Recovery> page = Received.get(qf, "/v1/recovery" + Text.inCell(cell.name), Recovery.class);
         return CellPages.show(
                 qf,
                 page,
-                CellPages.some(page.value().cells(), cell),
+                CellPages.some(page.value().cells(), cell.name),
                 one -> one.current() && one.vms().stream().noneMatch(PlannedVm::isStuck),
                 RecoveryStatusCommand::lines);
     }

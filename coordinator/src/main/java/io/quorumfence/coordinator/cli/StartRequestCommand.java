@@ -19,6 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
@@ -59,8 +60,8 @@ final class StartRequestCommand implements Callable<Integer> {
     @Option(names = "--sibling", paramLabel = "HOST", description = "a peer that the caller trusts; several times")
     private List<String> siblings = new ArrayList<>();
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "needed when the hosts' names fit several cells")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
     @Option(
             names = "--request-id",
@@ -82,7 +83,7 @@ final class StartRequestCommand implements Callable<Integer> {
                     spec.commandLine(), "Missing required options: --vm, --last-host and --destination, or --batch");
         }
         Requests.Start body = new Requests.Start(
-                vm, lastHost, destination, siblings.isEmpty() ? null : siblings, priority, cell, requestId, wait);
+                vm, lastHost, destination, siblings.isEmpty() ? null : siblings, priority, cell.name, requestId, wait);
         return print(
                 qf,
                 qf.client().post("/v1/start-requests", ApiJson.object(body), limit),

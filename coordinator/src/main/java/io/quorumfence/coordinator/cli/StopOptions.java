@@ -9,9 +9,8 @@ import picocli.CommandLine.Option;
 
 /** What the commands that stop a VM or the cell share. */
 final class StopOptions {
-    @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
-    @Nullable
-    String cell;
+    @Mixin
+    CellOption cell = new CellOption();
 
     @Mixin
     private AuditOptions audit = new AuditOptions();
@@ -23,11 +22,11 @@ final class StopOptions {
     private @Nullable String wait;
 
     Stopping.PlainRequest request() {
-        return new Stopping.PlainRequest(audit.by, audit.why);
+        return new Stopping.PlainRequest(audit.by.name, audit.why);
     }
 
     Stopping.TimedRequest request(String deadline) {
-        return new Stopping.TimedRequest(audit.by, audit.why, deadline);
+        return new Stopping.TimedRequest(audit.by.name, audit.why, deadline);
     }
 
     /** Call it before the change, so that a wrong time changes nothing. */

@@ -4,8 +4,8 @@ import io.quorumfence.coordinator.view.ClassList;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,8 +45,8 @@ final class VmCommand {
         @SuppressWarnings("NullAway.Init")
         private VmCommand parent;
 
-        @Option(names = "--cell", paramLabel = "CELL")
-        private @Nullable String cell;
+        @Mixin
+        private CellOption cell = new CellOption();
 
         @Option(
                 names = {"-a", "--all"},
@@ -61,10 +61,10 @@ final class VmCommand {
         public void run() {
             Qf qf = parent.qf;
             if (all) {
-                VmsCommand.print(qf, cell, !qf.wantsJson());
+                VmsCommand.print(qf, cell.name, !qf.wantsJson());
                 return;
             }
-            Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell), ClassList.class);
+            Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell.name), ClassList.class);
             classes.print(qf, lines(classes.value()));
             if (!qf.wantsJson()) {
                 spec.commandLine().getErr().println("qf: this shows only VMs of a special class; qf vms lists all VMs");
@@ -114,11 +114,11 @@ final class VmCommand {
         @SuppressWarnings("NullAway.Init")
         private String vmClass;
 
-        @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
-        private @Nullable String cell;
+        @Mixin
+        private CellOption cell = new CellOption();
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who changes it; default: the current user")
-        private String by = System.getProperty("user.name", "unknown");
+        @Mixin
+        private ByOption by = new ByOption();
 
         @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the cell record")
         @SuppressWarnings("NullAway.Init")
@@ -126,11 +126,11 @@ final class VmCommand {
 
         @Override
         public void run() {
-            String path = "/v1/vms/" + Text.encoded(vm) + "/class" + Text.inCell(cell);
+            String path = "/v1/vms/" + Text.encoded(vm) + "/class" + Text.inCell(cell.name);
             Received<Receipts.VmClass> now = Received.change(
                     parent.qf,
                     path,
-                    new Requests.ClassChange(vmClass, by, why),
+                    new Requests.ClassChange(vmClass, by.name, why),
                     Receipts.VmClass.class,
                     "NOT changed: ");
             now.print(parent.qf, List.of(line(now.value())));

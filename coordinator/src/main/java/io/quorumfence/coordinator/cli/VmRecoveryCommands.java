@@ -33,8 +33,8 @@ final class VmRecoveryCommands {
         @Parameters(index = "0", paramLabel = "VM", description = "UUID or libvirt name")
         private String name = "";
 
-        @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
-        private @Nullable String cell;
+        @Mixin
+        private CellOption cell = new CellOption();
 
         String name() {
             return name;
@@ -42,11 +42,11 @@ final class VmRecoveryCommands {
 
         @Nullable
         String cell() {
-            return cell;
+            return cell.name;
         }
 
         String path(String below) {
-            return "/v1/vms/" + Text.encoded(name) + below + Text.inCell(cell);
+            return "/v1/vms/" + Text.encoded(name) + below + Text.inCell(cell.name);
         }
     }
 
@@ -143,7 +143,7 @@ final class VmRecoveryCommands {
         public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
             Wait waiting = new Wait(qf, wait.limitNs());
-            CoordinatorClient.Answer answer = ask(qf, new Requests.Migration(host, from, audit.by, audit.why));
+            CoordinatorClient.Answer answer = ask(qf, new Requests.Migration(host, from, audit.by.name, audit.why));
             if (answer.status() == 400) {
                 // A coordinator of 0.5 refuses the author.
                 answer = ask(qf, new Requests.Migration(host, from));
@@ -152,7 +152,7 @@ final class VmRecoveryCommands {
                 return VmStartCommand.finish(qf, answer, vm, waiting, VmIntent.Goal.MOVE);
             }
             PlannedVm plan = Received.of(answer.body(), PlannedVm.class).value();
-            Wait.Look<IntentState> end = waiting.forIntent(answer, vm.cell, OlderCoordinator.migrating(plan));
+            Wait.Look<IntentState> end = waiting.forIntent(answer, vm.cell(), OlderCoordinator.migrating(plan));
             List<String> partners = end.value().partners();
             List<String> lines = new ArrayList<>(end.progress());
             lines.add(
@@ -170,7 +170,7 @@ final class VmRecoveryCommands {
                                     Text.printable("NOT MIGRATED: VM " + plan.name() + ": "
                                             + end.value().detail()));
                     });
-            PlannedVm now = MoveWait.look(qf, vm.cell).vms().stream()
+            PlannedVm now = MoveWait.look(qf, vm.cell()).vms().stream()
                     .filter(one -> one.vm().equals(plan.vm()))
                     .findFirst()
                     .orElse(plan);

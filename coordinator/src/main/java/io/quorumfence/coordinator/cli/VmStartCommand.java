@@ -55,6 +55,8 @@ final class VmStartCommand implements Callable<Integer> {
         long waitNs = StopOptions.nanos("--wait", wait);
         Wait waiting = new Wait(qf, waitNs);
         CoordinatorClient.Answer answer = ask(qf, "0s");
+        // The start of a VM that already runs makes no intent.
+        boolean changes = answer.status() != 200 || answer.intent() != null;
         if (answer.status() == 202 && answer.intent() == null) {
             // A coordinator of 0.5 tells the outcome only to a call that waits.
             answer = ask(qf, waitNs > TimeUnit.MINUTES.toNanos(5) ? "5m" : wait);
@@ -63,6 +65,7 @@ final class VmStartCommand implements Callable<Integer> {
             throw new CliFault(
                     Exit.UNAVAILABLE, "this coordinator is of an earlier release; upgrade it, or use virsh start");
         }
+        answer.body().put("changed", changes);
         return finish(qf, answer, vm, waiting, VmIntent.Goal.START);
     }
 
@@ -70,7 +73,7 @@ final class VmStartCommand implements Callable<Integer> {
         return qf.client()
                 .post(
                         vm.path("/start"),
-                        ApiJson.object(new Requests.VmStart(host, from, force, time, audit.by, audit.why)),
+                        ApiJson.object(new Requests.VmStart(host, from, force, time, audit.by.name, audit.why)),
                         Duration.ZERO);
     }
 
@@ -95,7 +98,9 @@ final class VmStartCommand implements Callable<Integer> {
             }
             shown.put("detail", intent.detail());
             if (exit == Exit.OK) {
-                shown.put("host", intent.host()).put("state", starts ? "running" : "stopped");
+                shown.put("host", intent.host())
+                        .put("state", starts ? "running" : "stopped")
+                        .put("changed", intent.changed());
             }
         }
         PlannedVm now = Received.of(shown, PlannedVm.class).value();

@@ -92,17 +92,19 @@ final class VmStopCommands {
         private int stop(String route, Record body, long limitNs) throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
             Wait wait = new Wait(qf, options.waitNs());
-            String path = "/v1/vms/" + Text.encoded(name) + route + Text.inCell(options.cell);
+            String path = "/v1/vms/" + Text.encoded(name) + route + Text.inCell(options.cell.name);
             CoordinatorClient.Answer answer = qf.client().post(path, ApiJson.object(body), Duration.ZERO);
             Stopping.VmStop vm = Received.accepted(answer, Stopping.VmStop.class, "VM " + name + ": ")
                     .value();
             Wait.Look<IntentState> end = wait.forIntent(
                     answer,
-                    options.cell,
+                    options.cell.name,
                     new OlderCoordinator(VmIntent.Goal.STOP, vm.vm(), vm.host(), limitNs + REPORT_NS));
             switch (end.exit()) {
-                case Exit.OK -> print(qf, vm, "stopped", "is off, and stays off until you start it");
-                case Exit.PENDING -> print(qf, vm, "stopping", "has not ended yet on " + vm.host() + "; see qf vms");
+                case Exit.OK ->
+                    print(qf, vm, "stopped", end.value().changed(), "is off, and stays off until you start it");
+                case Exit.PENDING ->
+                    print(qf, vm, "stopping", true, "has not ended yet on " + vm.host() + "; see qf vms");
                 default ->
                     throw new CliFault(
                             Exit.REFUSED,
@@ -112,10 +114,11 @@ final class VmStopCommands {
             return end.exit();
         }
 
-        private static void print(Qf qf, Stopping.VmStop vm, String state, String text) {
+        private static void print(Qf qf, Stopping.VmStop vm, String state, boolean changed, String text) {
             Text.print(
                     qf,
-                    ApiJson.object(new Stopping.VmStop(vm.vm(), vm.name(), vm.host(), state)),
+                    ApiJson.object(new Stopping.VmStop(vm.vm(), vm.name(), vm.host(), state))
+                            .put("changed", changed),
                     List.of(state.toUpperCase(Locale.ROOT) + ": VM " + vm.name() + " " + text));
         }
     }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -22,8 +23,8 @@ final class VmsCommand implements Runnable {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    @Option(names = "--cell", paramLabel = "CELL", description = "only this cell")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
     @Option(
             names = "--stopped",
@@ -34,7 +35,7 @@ final class VmsCommand implements Runnable {
     @Override
     public void run() {
         Qf qf = RecoveryScreens.root(spec);
-        print(qf, cell, Objects.requireNonNullElse(stopped, !qf.wantsJson()));
+        print(qf, cell.name, Objects.requireNonNullElse(stopped, !qf.wantsJson()));
     }
 
     static void print(Qf qf, @Nullable String cell, boolean withStopped) {

@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
@@ -30,8 +31,8 @@ final class WatchCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
 
-    @Option(names = "--cell", paramLabel = "CELL")
-    private @Nullable String cell;
+    @Mixin
+    private CellOption cell = new CellOption();
 
     @Option(names = "--count", paramLabel = "N", description = "end after N polls, which are a second apart")
     private long count = Long.MAX_VALUE;
@@ -75,7 +76,7 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     private void poll(CoordinatorClient client) {
-        List<Hosts.CellHosts> cells = CellPages.cells(client, cell);
+        List<Hosts.CellHosts> cells = CellPages.cells(client, cell.name);
         List<VmListing.CellVms> vms = CellPages.conditions(client, false);
         if (lost) {
             print("The coordinator answers again.");
@@ -104,7 +105,7 @@ final class WatchCommand implements Callable<Integer> {
         }
         verdicts(client, MOST).ifPresent(rows -> {
             rows.stream()
-                    .filter(row -> cell == null || row.cell() == null || cell.equals(row.cell()))
+                    .filter(row -> cell.name == null || row.cell() == null || cell.name.equals(row.cell()))
                     .filter(row -> before != null && !before.contains(row.key()))
                     .forEach(row -> print(row.sentence()));
             knownVerdicts = rows.stream().map(Judged::key).collect(Collectors.toSet());

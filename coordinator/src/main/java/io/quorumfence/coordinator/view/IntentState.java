@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param state open, done or failed
  * @param host where the VM is to be, or is once the intent is done; null while that is not settled
  * @param detail what it waits for, or why it has failed
+ * @param changed false while it is open, and if the VM was already as the command wanted it
  * @param partners the names of the VMs that migrate with it
  */
 @JsonInclude(NON_NULL)
@@ -26,6 +27,7 @@ public record IntentState(
         @Nullable String host,
         String code,
         String detail,
+        boolean changed,
         List<String> partners) {
     /** Has the intent's id in the answer to the command. */
     public static final String HEADER = "Quorumfence-Intent";

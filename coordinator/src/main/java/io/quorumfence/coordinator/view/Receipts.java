@@ -41,7 +41,17 @@ public final class Receipts {
 
     public record RebootNoted(String host, String state) {}
 
-    public record DrainState(String cell, String host, boolean drained) {}
+    /** @param changed whether a drain or a resume has changed {@code drained}; absent after a return */
+    @JsonInclude(NON_NULL)
+    public record DrainState(
+            String cell,
+            String host,
+            boolean drained,
+            @Nullable Boolean changed) {
+        public DrainState(String cell, String host, boolean drained) {
+            this(cell, host, drained, null);
+        }
+    }
 
     /**
      * The VM that a call was about.

@@ -54,15 +54,28 @@ class StopCommandsTest {
     void aVmThatIsDownStaysOffAndTheAuditLogSaysWhy() {
         VmId vm = publish(entry -> entry.ended(VmEntry.State.VANISHED));
 
-        assertThat(run("vm shutdown web --why retired")).as(qf.err).isZero();
+        assertThat(run("vm shutdown web --why retired -o json")).as(qf.err).isZero();
 
+        assertThat(qf.out).contains("\"changed\" : true");
         assertThat(cell.entry(vm).state()).isEqualTo(VmEntry.State.STOPPED);
-        assertThat(run("vm stop web")).as(qf.err).isZero();
+        assertThat(run("vm stop web -o json")).as(qf.err).isZero();
+        assertThat(qf.out).contains("\"changed\" : false");
         Waits.until(
                 "audited",
                 () -> rig.send(cell.url(), "GET", "/v1/audit?role=operate", "", "")
                         .body()
                         .matches(".*/v1/vms/web/shutdown[^}]*retired.*"));
+    }
+
+    @Test
+    void aRepeatedDrainOrResumeChangesNothing() {
+        Waits.until("planning", () -> run("recovery") == 0 && run("status") == 0);
+        for (String command : List.of("host drain h2 -o json", "host resume h2 -o json")) {
+            assertThat(run(command)).as(qf.err).isZero();
+            assertThat(qf.out).contains("\"changed\" : true");
+            assertThat(run(command)).as(qf.err).isZero();
+            assertThat(qf.out).contains("\"changed\" : false");
+        }
     }
 
     @Test

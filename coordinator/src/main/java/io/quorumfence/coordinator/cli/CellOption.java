@@ -1,0 +1,11 @@
+package io.quorumfence.coordinator.cli;
+
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The cell that a command is about. */
+final class CellOption {
+    @Option(names = "--cell", paramLabel = "CELL", description = "which cell, where the coordinator has several")
+    @Nullable
+    String name;
+}
