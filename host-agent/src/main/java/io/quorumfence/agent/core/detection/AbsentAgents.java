@@ -1,5 +1,6 @@
 package io.quorumfence.agent.core.detection;
 
+import java.util.Optional;
 import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;
@@ -18,30 +19,35 @@ final class AbsentAgents {
     /** @param away the newest request of each such host */
     static StandingAlert alert(AckRequest heard, CellRecord record, List<AckRequest> away) {
         HostId host = heard.from();
-        Set<HostId> counted = countedBy(heard, record);
+        Optional<Set<HostId>> counted = countedBy(heard, record);
         Set<HostId> living = EndedLives.living(record);
-        String whom = counted.equals(record.counted())
-                ? ""
-                : " It counts only "
-                        + counted.stream().map(HostId::value).sorted().collect(Collectors.joining(", ")) + ".";
-        boolean keepsMajority =
-                counted.stream().filter(living::contains).count() - 1 >= Quorum.majority(counted.size());
+        boolean keepsMajority = counted.filter(
+                        hosts -> hosts.stream().filter(living::contains).count() - 1 >= Quorum.majority(hosts.size()))
+                .isPresent();
         String text = host + " has no running agent. Its stand-in keeps its lease while it reaches "
-                + Quorum.majority(counted.size()) + " of " + counted.size() + " hosts, itself included." + whom
+                + counted.map(hosts -> majority(hosts, record)).orElse("a majority of the hosts that its agent last counted.")
                 + " Its VMs are not watched, and none can start. If another host fails or is shut down, "
                 + recovery(living, away)
                 + (keepsMajority ? "." : ", and " + host + " may fence itself unless its agent starts at once.");
         return new StandingAlert(AlertCode.AGENT_AWAY, host, text);
     }
 
-    /** A stand-in that takes no messages goes on with the epoch of its brief. */
-    private static Set<HostId> countedBy(AckRequest heard, CellRecord record) {
+    private static String majority(Set<HostId> counted, CellRecord record) {
+        String names = counted.stream().map(HostId::value).sorted().collect(Collectors.joining(", "));
+        return Quorum.majority(counted.size()) + " of " + counted.size() + " hosts, itself included."
+                + (counted.equals(record.counted()) ? "" : " It counts only " + names + ".");
+    }
+
+    /** A stand-in that takes no messages goes on with the epoch of its brief. Empty if the record has dropped that. */
+    private static Optional<Set<HostId>> countedBy(AckRequest heard, CellRecord record) {
+        if (heard.takesMessages() || heard.epoch() >= record.epoch()) {
+            return Optional.of(record.counted());
+        }
         return record.goneHistory().stream()
-                .filter(set -> !heard.takesMessages() && set.epoch() == heard.epoch())
+                .filter(set -> set.epoch() == heard.epoch())
                 .map(set -> record.countedWithout(set.gone()))
-                .filter(counted -> counted.contains(heard.from()))
-                .findFirst()
-                .orElseGet(record::counted);
+                .map(counted -> counted.contains(heard.from()) ? counted : record.counted())
+                .findFirst();
     }
 
     private static String recovery(Set<HostId> living, List<AckRequest> away) {
