@@ -38,7 +38,7 @@ final class RecoveryObstacles {
         }
         if (shown.startsWith("held definition-gone")) {
             // A migration that no agent has seen looks like an undefine on its source.
-            boolean hasLeftUnseen = recent.stream().anyMatch(change -> change.kind == Kind.RUN && !change.isNoticed());
+            boolean hasLeftUnseen = recent.stream().anyMatch(change -> change.isMigration && !change.isNoticed());
             return when(namesRestoredHost(shown), Limit.CHAIN_IN_DOUBT)
                     .or(() -> when(hasLeftUnseen, Limit.CATALOG_BEHIND));
         }

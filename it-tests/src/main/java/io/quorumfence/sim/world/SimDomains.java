@@ -188,13 +188,13 @@ public final class SimDomains implements VmEvents {
             undefine(vm);
         }
         there.migratedRuns.put(vm, to.vms.domainId(vm));
-        there.runs(Objects.requireNonNull(live.get(vm)));
+        there.runs(Objects.requireNonNull(live.get(vm))).isMigration = true;
     }
 
-    private void runs(VmSpec spec) {
+    private VmChange runs(VmSpec spec) {
         movedAway.remove(spec.vm());
         live.put(spec.vm(), spec);
-        recovery.history.add(Kind.RUN, host, spec, recovery.owners.whileItRuns(host, spec.vm()));
+        return recovery.history.add(Kind.RUN, host, spec, recovery.owners.whileItRuns(host, spec.vm()));
     }
 
     @Override

@@ -45,6 +45,9 @@ final class VmChange {
     /** After this undefine, another host still has the same definition, from which an operator may start the VM. */
     boolean leavesSpare;
 
+    /** This run has come from another host by a live migration. */
+    boolean isMigration;
+
     long visibleSinceNs;
     int noticedInBoot = -1;
 

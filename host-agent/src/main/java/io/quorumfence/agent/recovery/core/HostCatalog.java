@@ -283,7 +283,7 @@ public final class HostCatalog {
                                         .anyMatch(mark -> mark.vm().equals(vm) && mark.stamp() > savedUpTo)));
     }
 
-    /** The other host whose own copy has such a hold. It lifts that when it is back. */
+    /** The other host whose copy is held because its last change is missing. Only that host can lift the hold. */
     public Optional<HostId> missedBeforeForget(VmId vm) {
         return catalog.latestCopies(vm).stream()
                 .filter(copy -> !copy.host().equals(self)
@@ -293,7 +293,7 @@ public final class HostCatalog {
                 .findFirst();
     }
 
-    /** Makes such a hold outlast this process. */
+    /** Holds this host's copy in the catalog if it lacks a lost change, so that the doubt outlasts this process. */
     public void keepLoss(VmId vm) {
         withoutLostChange(vm).ifPresent(copy -> copies.hold(vm, copy, lossHold()));
     }
