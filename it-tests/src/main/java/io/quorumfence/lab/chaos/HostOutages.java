@@ -52,7 +52,7 @@ final class HostOutages {
                         owners.shell(host, "virsh domjobabort " + qemu.domain().name() + " || true"));
         // qemu 7.2 would abort if a VM that arrived paused were migrated again, so the drain must leave it running.
         List<Qemu> promised =
-                promised(host).stream().filter(qemu -> !qemu.writes().isEmpty()).toList();
+                promised(host).stream().filter(qemu -> !qemu.hasArrivedPaused()).toList();
         Map<Domain, Long> crashes = qemusOn(host).stream()
                 .map(Qemu::domain)
                 .collect(Collectors.toMap(vm -> vm, vm -> InventoryReader.crashes(cell.lab(), vm)));

@@ -40,6 +40,9 @@ final class OwnerIntent {
         if (operation.effect() == Effect.UNDEFINE) {
             if (current.filter(vm -> after.stored(uuid, vm.host()).isEmpty()).isPresent()) {
                 persistent.remove(uuid);
+            } else if (isKept(uuid, before) && !isKept(uuid, after)) {
+                // The owner has removed the only definition with these settings, on a host that the VM has left.
+                current.ifPresent(vm -> keep(vm, List.of()));
             }
         } else if (operation.mayStart() || operation.effect() == Effect.DEFINE) {
             List<Domain> written = after.stored(uuid).stream()
@@ -59,6 +62,11 @@ final class OwnerIntent {
                     .ifPresent(vm -> keep(vm, written));
         }
         after.running().forEach(vm -> lastRuns.put(vm.uuid(), vm));
+    }
+
+    private boolean isKept(String uuid, Inventory now) {
+        Persistent wanted = persistent.get(uuid);
+        return wanted != null && now.stored(uuid).stream().anyMatch(wanted::isKeptBy);
     }
 
     private void keep(Domain current, List<Domain> written) {
@@ -108,7 +116,7 @@ final class OwnerIntent {
             Domain vm = wanted.current();
             if (now.stored(uuid).isEmpty()) {
                 losses.add("no host has a definition of " + vm.label() + " any more");
-            } else if (now.stored(uuid).stream().noneMatch(wanted::isKeptBy)) {
+            } else if (!isKept(uuid, now)) {
                 losses.add(vm.label() + " had " + settings(vm) + ", but now "
                         + now.stored(uuid).stream()
                                 .map(left -> left.host() + " has " + settings(left))

@@ -28,6 +28,11 @@ record Qemu(Domain domain, Set<String> opens, Set<String> writes) {
         return domain.uuid().equals(other.domain.uuid()) && (writes.isEmpty() || other.writes.isEmpty());
     }
 
+    /** Whether it has not run since a migration brought it in. A disk that was attached since is writable anyway. */
+    boolean hasArrivedPaused() {
+        return writes.isEmpty() || !writes.containsAll(domain.images());
+    }
+
     /** A VM that has arrived paused opens its disks for writing when it is resumed, and no hook sees that. */
     private Set<String> written() {
         return writes.isEmpty() ? domain.images() : writes;

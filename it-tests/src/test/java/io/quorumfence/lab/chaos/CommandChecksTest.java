@@ -79,6 +79,26 @@ class CommandChecksTest {
     }
 
     @Test
+    void settingsThatTheirOwnerRemovedFromAnotherHostAreNotLost() {
+        OwnerIntent intent = afterPlainMigration();
+        Inventory left = running(MOVED, MOVED);
+        assertThat(intent.losses(left)).singleElement().asString().contains("autostart on");
+
+        intent.record(new Operation("undefine", Effect.UNDEFINE, "h1", HOME, ""), running(MOVED, HOME, MOVED), left);
+
+        assertThat(intent.losses(left)).isEmpty();
+    }
+
+    @Test
+    void aDiskThatWasAttachedLaterDoesNotShowThatTheVmHasRun() {
+        Domain two = new Domain("h1", "db", "db", "db", Map.of("vda", "db", "sda", "new"), "", false, false);
+        Set<String> both = Set.of("db", "new");
+
+        assertThat(new Qemu(two, both, Set.of("new")).hasArrivedPaused()).isTrue();
+        assertThat(new Qemu(two, both, both).hasArrivedPaused()).isFalse();
+    }
+
+    @Test
     void aVmThatStopsUnaskedIsLost() {
         assertThat(afterPlainMigration().losses(new Inventory(List.of(), List.of(HOME), List.of(), List.of())))
                 .singleElement()
