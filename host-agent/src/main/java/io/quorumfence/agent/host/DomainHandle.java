@@ -51,7 +51,15 @@ public final class DomainHandle {
         IntByReference state = new IntByReference(0);
         IntByReference reason = new IntByReference(0);
         calls.virDomainGetState(domain, state, reason, 0);
-        return new DomainStatus(vm, id, DomainStatus.State.of(state.getValue()), reason.getValue());
+        return status(DomainStatus.State.of(state.getValue()), reason.getValue());
+    }
+
+    /** libvirt gives a migration as the reason of a VM that it has restored paused, until somebody resumes that. */
+    DomainStatus status(DomainStatus.State state, int reason) {
+        DomainStatus given = new DomainStatus(vm, id, state, reason);
+        return given.isPaused(DomainStatus.BY_MIGRATION) && LibvirtFiles.isPausedWithoutMigration(name)
+                ? new DomainStatus(vm, id, state, DomainStatus.BY_USER)
+                : given;
     }
 
     /** The whole numbers among the statistics of its current job, by libvirt's names. Waits for qemu. */

@@ -159,7 +159,7 @@ public class LibvirtClient extends Connect {
                 DomainStatus.State state = DomainStatus.State.of(
                         stats.getOrDefault("state.state", 0L).intValue());
                 int reason = stats.getOrDefault("state.reason", 0L).intValue();
-                found.put(domain, new DomainStatus(domain.vm, domain.id, state, reason));
+                found.put(domain, domain.status(state, reason));
             }
             return use.apply(found);
         } finally {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.host;
 
+import java.nio.file.Files;
 import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
@@ -27,9 +28,10 @@ import org.slf4j.LoggerFactory;
 final class LibvirtFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtFiles.class);
     private static final Path STATE = Path.of("/var/lib/libvirt/qemu");
+    private static final Path RUNNING = Path.of("/run/libvirt/qemu");
     /** Each has a file for a domain, with the domain's name and a suffix. */
     private static final List<Path> OF_ALL = List.of(
-            Path.of("/run/libvirt/qemu"),
+            RUNNING,
             Path.of("/etc/libvirt/qemu"),
             Path.of("/etc/libvirt/qemu/autostart"),
             STATE.resolve("save"));
@@ -43,6 +45,16 @@ final class LibvirtFiles {
     /** @param changed gets a test for the names of the changed domains, on a thread of this watch */
     LibvirtFiles(Consumer<Predicate<String>> changed) {
         this.changed = changed;
+    }
+
+    /** Whether the domain's status file gives a migration as the reason of its pause, and has no migration job. */
+    static boolean isPausedWithoutMigration(String name) {
+        try {
+            String status = Files.readString(RUNNING.resolve(name + ".xml"));
+            return status.contains("<domstatus state='paused' reason='migration'") && !status.contains("async='migration");
+        } catch (IOException | InvalidPathException e) {
+            return false;
+        }
     }
 
     /** Watches the directories that exist by now. One thread at a time calls it. */
