@@ -220,7 +220,7 @@ final class DefinitionMutants {
                 agent(
                                 "other-disks-ignored",
                                 "DefinitionJudge",
-                                "KeptDefinitions.hasStaleDisk(copy.disks(), pending, machine)",
+                                "KeptDefinitions.hasStaleDisk(copy.disks(), allowed, machine)",
                                 "false")
                         .shownBy("recovery-removes-spare-copy"),
                 agent("old-definition-stays", file, "verdict.is(Finding.OUTDATED)", "false")

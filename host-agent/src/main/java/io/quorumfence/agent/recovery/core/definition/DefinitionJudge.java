@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core.definition;
 
+import java.util.ArrayList;
 import io.quorumfence.agent.recovery.core.HostCatalog;
 import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.agent.recovery.core.LocalCopy.Standing;
@@ -194,13 +195,20 @@ final class DefinitionJudge {
                                         other.machine().disks())));
     }
 
-    private static boolean writesOtherDisk(LocalCopy copy, VmEntry current) {
+    private boolean writesOtherDisk(LocalCopy copy, VmEntry current) {
         Machine machine = current.machine();
-        List<String> pending =
-                KeptDefinitions.mustStay(copy, current) ? copy.upkeepOrNone().pending() : List.of();
-        return machine != null
-                && !machine.stored().equals(copy.digest())
-                && KeptDefinitions.hasStaleDisk(copy.disks(), pending, machine);
+        if (machine == null || machine.stored().equals(copy.digest())) {
+            return false;
+        }
+        List<String> allowed = new ArrayList<>(
+                KeptDefinitions.mustStay(copy, current) ? copy.upkeepOrNone().pending() : List.of());
+        // The last run may have had a disk that its host's definition lacks, as after a migration without --persistent.
+        catalog.entries()
+                .vm(copy.vm())
+                .map(VmEntry::machine)
+                .filter(ran -> ran.stored().equals(machine.stored()) && copy.disks().containsAll(machine.disks()))
+                .ifPresent(ran -> allowed.addAll(ran.disks()));
+        return KeptDefinitions.hasStaleDisk(copy.disks(), allowed, machine);
     }
 
     /**
