@@ -1368,7 +1368,7 @@ components:
         host: {type: string, description: "Where the VM is to be, or is once the intent is done"}
         code: {type: string, description: The reason code of a failure}
         detail: {type: string, description: "What it waits for, or why it has failed"}
-        changed: {type: boolean, description: "False while it is open, and if the VM was already as the command wanted it"}
+        changed: {type: boolean, description: "False while it is open, and for the start of a VM that ran or the stop of one that did not"}
         partners: {type: array, items: {type: string}, description: The names of the VMs that migrate with it}
     VmStop:
       type: object

@@ -84,6 +84,20 @@ class DiskWatchesTest {
     }
 
     @Test
+    void aVmStaysWhileDrbdHoldsTheReadsOfItsReadOnlyDisk() {
+        first.isReadOnly = true;
+        first.loses(1, 1);
+        first.result = ReadResult.FROZEN;
+        second.availableMiB = 100 * VM_MIB;
+        run(50);
+        assertThat(first.stopped).isEmpty();
+
+        first.result = ReadResult.NO_QUORUM;
+        run(50);
+        assertThat(first.stopped).hasSize(1);
+    }
+
+    @Test
     void twoHostsShareOnePeersMemory() {
         first.loses(4, 1);
         second.loses(4, 1);
@@ -207,6 +221,7 @@ class DiskWatchesTest {
         Predicate<DiskSource> hasDevice = source -> true;
         String replicas = "";
         boolean failsWrites;
+        boolean isReadOnly;
         long availableMiB;
         HugePages pools = new HugePages(2_048, List.of());
         long limitMiB = Long.MAX_VALUE;
@@ -227,7 +242,11 @@ class DiskWatchesTest {
             for (int i = 0; i < diskCount; i++) {
                 String volume = name + "/" + i;
                 DiskSource source = new DiskSource(
-                        DiskSource.Kind.DRBD, "/dev/drbd/by-res/" + volume, List.of("drbd " + volume), true, null);
+                        DiskSource.Kind.DRBD,
+                        "/dev/drbd/by-res/" + volume,
+                        List.of("drbd " + volume),
+                        !isReadOnly,
+                        null);
                 disks.add(new RunningVm.Disk("vd" + i, List.of(source), false, false));
             }
             vms.add(new RunningVm(new VmId(new UUID(1, lastVm)), 1, name, VM_MIB, RunningVm.Pause.NONE, disks));

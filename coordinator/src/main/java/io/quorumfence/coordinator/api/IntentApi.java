@@ -78,9 +78,10 @@ final class IntentApi {
         VmIntent intent = request.intent();
         VmIntent.Result result = request.outcome()
                 .orElseGet(() -> new VmIntent.Result(Stage.OPEN, intent.wish().host(), "", request.progress()));
-        boolean hasChanged = catalog.lastRun(intent.vm()) > intent.target().run()
-                || (intent.goal() != Goal.START && intent.target().wasRunning())
-                || intent.goal() == Goal.MOVE;
+        boolean wasRunning = intent.target().wasRunning();
+        boolean hasChanged = intent.goal() == Goal.START
+                ? !wasRunning
+                : wasRunning || !intent.goal().stops();
         return new IntentState(
                 intent.id(),
                 intent.vm().toString(),

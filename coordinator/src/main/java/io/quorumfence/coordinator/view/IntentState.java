@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param state open, done or failed
  * @param host where the VM is to be, or is once the intent is done; null while that is not settled
  * @param detail what it waits for, or why it has failed
- * @param changed false while it is open, and if the VM was already as the command wanted it
+ * @param changed false while it is open, and for the start of a VM that ran or the stop of one that did not
  * @param partners the names of the VMs that migrate with it
  */
 @JsonInclude(NON_NULL)

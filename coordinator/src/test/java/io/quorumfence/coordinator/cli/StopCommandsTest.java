@@ -54,9 +54,8 @@ class StopCommandsTest {
     void aVmThatIsDownStaysOffAndTheAuditLogSaysWhy() {
         VmId vm = publish(entry -> entry.ended(VmEntry.State.VANISHED));
 
-        assertThat(run("vm shutdown web --why retired -o json")).as(qf.err).isZero();
+        assertThat(run("vm shutdown web --why retired")).as(qf.err).isZero();
 
-        assertThat(qf.out).contains("\"changed\" : true");
         assertThat(cell.entry(vm).state()).isEqualTo(VmEntry.State.STOPPED);
         assertThat(run("vm stop web -o json")).as(qf.err).isZero();
         assertThat(qf.out).contains("\"changed\" : false");

@@ -7,6 +7,7 @@ import com.sun.jna.ptr.LongByReference;
 import com.sun.jna.ptr.PointerByReference;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -57,7 +58,7 @@ public final class DomainHandle {
     /** libvirt gives a migration as the reason of a VM that it has restored paused, until somebody resumes that. */
     DomainStatus status(DomainStatus.State state, int reason) {
         DomainStatus given = new DomainStatus(vm, id, state, reason);
-        return given.isPaused(DomainStatus.BY_MIGRATION) && LibvirtFiles.isPausedWithoutMigration(name)
+        return given.isPaused(DomainStatus.BY_MIGRATION) && LibvirtFiles.isRestoredPaused(Path.of("/"), name)
                 ? new DomainStatus(vm, id, state, DomainStatus.BY_USER)
                 : given;
     }

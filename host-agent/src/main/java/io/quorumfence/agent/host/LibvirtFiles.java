@@ -1,10 +1,10 @@
 package io.quorumfence.agent.host;
 
-import java.nio.file.Files;
 import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,10 +29,10 @@ import org.slf4j.LoggerFactory;
 final class LibvirtFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtFiles.class);
     private static final Path STATE = Path.of("/var/lib/libvirt/qemu");
-    private static final Path RUNNING = Path.of("/run/libvirt/qemu");
+    private static final Pattern LONG_JOB = Pattern.compile("async='(?!none')");
     /** Each has a file for a domain, with the domain's name and a suffix. */
     private static final List<Path> OF_ALL = List.of(
-            RUNNING,
+            Path.of("/run/libvirt/qemu"),
             Path.of("/etc/libvirt/qemu"),
             Path.of("/etc/libvirt/qemu/autostart"),
             STATE.resolve("save"));
@@ -47,11 +48,16 @@ final class LibvirtFiles {
         this.changed = changed;
     }
 
-    /** Whether the domain's status file gives a migration as the reason of its pause, and has no migration job. */
-    static boolean isPausedWithoutMigration(String name) {
+    /**
+     * Whether a domain is paused by a migration only because libvirt has restored it so. The source of a migration
+     * whose client died in the switch-over has the same status, and must never be resumed.
+     */
+    static boolean isRestoredPaused(Path root, String name) {
         try {
-            String status = Files.readString(RUNNING.resolve(name + ".xml"));
-            return status.contains("<domstatus state='paused' reason='migration'") && !status.contains("async='migration");
+            String status = Files.readString(root.resolve("run/libvirt/qemu/" + name + ".xml"));
+            return status.contains("<domstatus state='paused' reason='migration'")
+                    && !LONG_JOB.matcher(status).find()
+                    && DomainLog.read(root, name).hasOnlyLoaded();
         } catch (IOException | InvalidPathException e) {
             return false;
         }

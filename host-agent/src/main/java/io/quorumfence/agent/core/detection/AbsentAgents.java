@@ -1,6 +1,5 @@
 package io.quorumfence.agent.core.detection;
 
-import java.util.Optional;
 import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;
@@ -9,6 +8,7 @@ import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.EndedLives;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -25,7 +25,8 @@ final class AbsentAgents {
                         hosts -> hosts.stream().filter(living::contains).count() - 1 >= Quorum.majority(hosts.size()))
                 .isPresent();
         String text = host + " has no running agent. Its stand-in keeps its lease while it reaches "
-                + counted.map(hosts -> majority(hosts, record)).orElse("a majority of the hosts that its agent last counted.")
+                + counted.map(hosts -> majority(hosts, record))
+                        .orElse("a majority of the hosts that its agent last counted.")
                 + " Its VMs are not watched, and none can start. If another host fails or is shut down, "
                 + recovery(living, away)
                 + (keepsMajority ? "." : ", and " + host + " may fence itself unless its agent starts at once.");

@@ -39,6 +39,11 @@ final class StopRule {
         if (guest.vm.sources().stream().anyMatch(source -> reads.of(source).hangs(nowNs))) {
             return new Keep("requests to its disk hang, so old writes may still land");
         }
+        // The fence helper demotes only the resources that a VM writes.
+        if (guest.vm.sources().stream()
+                .anyMatch(source -> !source.written() && reads.of(source).result == ReadResult.FROZEN)) {
+            return new Keep("DRBD holds its reads of a read-only disk, so its qemu could not end");
+        }
         List<Loss> losses = losses(guest);
         if (losses.isEmpty()) {
             return new Keep(

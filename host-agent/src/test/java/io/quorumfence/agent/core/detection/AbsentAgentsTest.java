@@ -14,7 +14,6 @@ import io.quorumfence.model.Terms;
 import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.GoneSet;
-
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;

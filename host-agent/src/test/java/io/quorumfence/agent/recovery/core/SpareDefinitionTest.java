@@ -26,7 +26,8 @@ class SpareDefinitionTest {
         "system added, system, system, true",
         "system, system, replacement, true"
     })
-    void theSourceStartsItOnlyWithDisksThatItHasNotLeft(String onSource, String lastRun, String there, boolean refuses) {
+    void theSourceStartsItOnlyWithDisksThatItHasNotLeft(
+            String onSource, String lastRun, String there, boolean refuses) {
         run(source, "<source/>", onSource, onSource);
         source.end(Hypervisor.End.MOVED, false, false);
         fetch(destination, source, H1);

@@ -31,8 +31,7 @@ public final class Holds {
         Optional<Machine.Hold> known = catalog.hold(entry);
         return known.filter(hold -> hold.code().equals(Machine.Hold.BEHIND))
                 .or(() -> unshared(entry))
-                .or(() -> catalog.mayHaveOmitted(entry.vm(), this::reachedByAgents)
-                        .map(Machine.Hold::missedFrom))
+                .or(() -> omittedForAgents(entry).map(Machine.Hold::missedFrom))
                 .or(() -> known);
     }
 
@@ -49,6 +48,10 @@ public final class Holds {
     }
 
     /** This coordinator may have changes that every agent lacks, and each of them would then refuse the start. */
+    private Optional<HostId> omittedForAgents(VmEntry entry) {
+        return catalog.mayHaveOmitted(entry.vm(), this::reachedByAgents);
+    }
+
     private long reachedByAgents(HostId author) {
         return reports.entrySet().stream()
                 .mapToLong(host ->
@@ -73,7 +76,7 @@ public final class Holds {
         };
         return Remedies.filled(
                 RecoveryRefusal.DEFINITIONS_DIFFER.is(hold.code()) ? StoredDoubt.CHOICE : remedy,
-                catalog.isBehind(entry.vm()).orElse(entry.home()),
+                catalog.isBehind(entry.vm()).or(() -> omittedForAgents(entry)).orElse(entry.home()),
                 List.of(new VmRef(entry.vm().toString(), entry.profile().name())));
     }
 }

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.recovery.core.definition;
 
-import java.util.ArrayList;
 import io.quorumfence.agent.recovery.core.HostCatalog;
 import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.agent.recovery.core.LocalCopy.Standing;
@@ -12,6 +11,7 @@ import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -206,7 +206,8 @@ final class DefinitionJudge {
         catalog.entries()
                 .vm(copy.vm())
                 .map(VmEntry::machine)
-                .filter(ran -> ran.stored().equals(machine.stored()) && copy.disks().containsAll(machine.disks()))
+                .filter(ran ->
+                        ran.stored().equals(machine.stored()) && copy.disks().containsAll(machine.disks()))
                 .ifPresent(ran -> allowed.addAll(ran.disks()));
         return KeptDefinitions.hasStaleDisk(copy.disks(), allowed, machine);
     }

@@ -1,10 +1,7 @@
 package io.quorumfence.agent.recovery.host.domain;
 
+import io.quorumfence.agent.host.DomainLog;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +13,6 @@ import java.util.regex.Pattern;
  * {@code shutdown} for a qemu that another process has terminated. Only qemu's own line in the log names the sender.
  */
 public final class DomainEnds {
-    private static final int LOG_TAIL = 16 * 1024;
-    private static final Pattern START = Pattern.compile("(?m)^[-0-9]+ [0-9:.+]+: starting up");
     private static final Pattern REASON = Pattern.compile("(?m)^[-0-9]+ [0-9:.+]+: shutting down, reason=(\\w+)");
 
     /** qemu has no name for a sender that has exited, or that SELinux hides from it. */
@@ -60,10 +55,10 @@ public final class DomainEnds {
     /** Reads what the domain's log says of its latest run. */
     public DomainEnds(Path root, String name) {
         this.root = root;
-        log = root.resolve("var/log/libvirt/qemu/" + name + ".log");
-        String[] runs = START.split(tail(log), -1);
-        String run = runs[runs.length - 1];
-        hasStart = runs.length > 1;
+        DomainLog latest = DomainLog.read(root, name);
+        String run = latest.run();
+        log = latest.file();
+        hasStart = latest.hasStart();
         reason = REASON.matcher(run).results().map(line -> line.group(1)).reduce((earlier, later) -> later);
         signal = SIGNAL.matcher(run).results().findFirst();
     }
@@ -119,28 +114,20 @@ public final class DomainEnds {
         Sender found = Sender.UNKNOWN;
         for (String daemon : DAEMONS) {
             Path file = root.resolve("run/" + daemon + ".pid");
-            String running = tail(file).strip();
+            String running = DomainLog.tail(file).strip();
             if (running.equals(pid)) {
                 return Sender.LIBVIRT;
             }
             if (running.matches("\\d+")
-                    && tail(root.resolve("proc/" + running + "/comm")).strip().equals(daemon)
+                    && DomainLog.tail(root.resolve("proc/" + running + "/comm"))
+                            .strip()
+                            .equals(daemon)
                     && (isWitnessed
                             || file.toFile().lastModified() < log.toFile().lastModified())) {
                 found = Sender.OTHER;
             }
         }
         return found;
-    }
-
-    /** Empty if the file cannot be read. */
-    private static String tail(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            in.skipNBytes(Math.max(0, Files.size(file) - LOG_TAIL));
-            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
-            return "";
-        }
     }
 
     private static Optional<End> ofWord(String reason) {

@@ -1,0 +1,40 @@
+package io.quorumfence.agent.host;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/**
+ * What libvirt's log of a domain says of its latest run.
+ *
+ * @param run empty if the file cannot be read
+ * @param hasStart whether the text goes back to the beginning of that run
+ */
+public record DomainLog(Path file, String run, boolean hasStart) {
+    private static final int TAIL = 16 * 1024;
+    private static final Pattern START = Pattern.compile("(?m)^[-0-9]+ [0-9:.+]+: starting up");
+
+    public static DomainLog read(Path root, String name) {
+        Path file = root.resolve("var/log/libvirt/qemu/" + name + ".log");
+        String[] runs = START.split(tail(file), -1);
+        return new DomainLog(file, runs[runs.length - 1], runs.length > 1);
+    }
+
+    /** Whether qemu has loaded the guest's memory, and no migration to another host has begun since. */
+    boolean hasOnlyLoaded() {
+        return hasStart && run.contains("\n-incoming ") && !run.contains(": initiating migration");
+    }
+
+    /** The end of a file; empty if it cannot be read. */
+    public static String tail(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(Math.max(0, Files.size(file) - TAIL));
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}
