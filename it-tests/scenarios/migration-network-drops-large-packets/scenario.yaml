@@ -11,7 +11,7 @@ steps:
   - qf: {say: host drain h1 --wait 75s}
   - await-recovery: {vm: web, is: running, on: h2, within: 1s}
   - await: {alert: {host: all, code: network-mtu}, within: 30s}
-  - qf: {say: status, ends: 1, mentions: ["network storage (MTU 1500)"]}
+  - qf: {say: status, ends: 1, mentions: ["network storage (MTU 1500)"], within: 10s}
   - qf: {say: host resume h1 --wait 75s}
   - qf: {say: vm migrate web h1 --wait 75s} # now the answers to the source are lost
   - heal: {host: h2}
