@@ -226,9 +226,15 @@ public final class Returns {
         if (pass.facts.onHold()) {
             return Optional.of("the cell is on hold");
         }
-        return pass.facts.mayBeDown(entry) || !pass.reports.containsKey(source)
-                ? Optional.of("the agent of " + source + " does not answer")
-                : Optional.empty();
+        if (pass.facts.mayBeDown(entry) || !pass.reports.containsKey(source)) {
+            return Optional.of("the agent of " + source + " does not answer");
+        }
+        // Only a host's own agent can end the permit of a VM that has left it.
+        return pass.facts.permits().stream()
+                .filter(permit -> permit.vm().equals(entry.vm()) && !pass.reports.containsKey(permit.destination()))
+                .findFirst()
+                .map(permit ->
+                        permit.destination() + " still has permit " + permit.id() + ", and its agent does not answer");
     }
 
     /** An objection completes "the host ...", unless it is libvirt's error. */
