@@ -169,14 +169,12 @@ public final class Alerts {
         s.replica
                 .obstacle()
                 .filter(why -> changed.isEmpty())
-                .ifPresent(
-                        why -> alerts.add(
-                                new StandingAlert(
-                                        AlertCode.RECORD_MISFIT,
-                                        s.context.self(),
-                                        why
-                                                + ". If this host is new, add it as docs/reference/members.md describes. Otherwise copy"
-                                                + " members and storages from the agent.yaml of a joined host, and restart this agent.")));
+                .ifPresent(why -> alerts.add(new StandingAlert(
+                        AlertCode.RECORD_MISFIT,
+                        s.context.self(),
+                        why + ". If this host is new, add it as docs/reference/members.md describes."
+                                + " Otherwise copy members and storages from the agent.yaml of a joined host,"
+                                + " and restart this agent.")));
         s.replica.known().ifPresent(record -> {
             if (record.retired().contains(s.context.self())) {
                 boolean out = record.gone().contains(s.context.self());

@@ -17,7 +17,7 @@ public sealed interface DiskCommand {
     /** Resume this run of the VM, if it is still paused for an I/O error. */
     record Resume(VmId vm, long run) implements DiskCommand {}
 
-    /** @deprecated The core never gives this command. The fence helper demotes a resource after it has killed the VM. */
+    /** @deprecated The core never gives it, because the fence helper demotes a resource after its kill. */
     @Deprecated
     record FailRequests(List<DiskSource> sources) implements DiskCommand {}
 
