@@ -50,12 +50,12 @@ public final class Confirmations {
                 .forEach(row -> row.on(from).ifPresent(copy -> found(from, row.vm(), copy.run(), copy.version())));
     }
 
-    /** A later change of an earlier run does not contain the lost one. */
+    /** A later change of an earlier run does not contain the lost one. An older agent's later run has a low stamp. */
     private void found(HostId on, VmId vm, long run, long stamp) {
-        lost.computeIfPresent(
-                vm,
-                (id, change) ->
-                        change.by().equals(on) && run >= change.run() && stamp >= change.stamp() ? null : change);
+        lost.computeIfPresent(vm, (id, change) -> {
+            boolean isContained = run > change.run() || (run == change.run() && stamp >= change.stamp());
+            return change.by().equals(on) && isContained ? null : change;
+        });
     }
 
     /** Forgets the losses of the other VMs. */
