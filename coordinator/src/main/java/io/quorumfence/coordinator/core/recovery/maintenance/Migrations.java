@@ -103,7 +103,7 @@ public final class Migrations {
                     "the agent of " + source + " does not answer"));
         } else if (destination.isEmpty()) {
             return Optional.of(unmoved(pass, entry));
-        } else if (pass.migratingFrom(source).size() >= MigrationTimes.AT_ONCE) {
+        } else if (pass.migratingFrom(source).size() + stillEnding(pass, source) >= MigrationTimes.AT_ONCE) {
             return Optional.of(Outlooks.queued(entry, "other VMs are migrating from " + source));
         } else if (!pass.knows(destination.get(), entry)) {
             return Optional.of(VmOutlook.of(
@@ -117,6 +117,17 @@ public final class Migrations {
             order(pass, entry, destination.get(), need);
         }
         return rival.map(why -> Outlooks.queued(entry, why));
+    }
+
+    /** A VM shows on its destination before its source has ended the job. That agent would refuse a further order. */
+    private static long stillEnding(Pass pass, HostId source) {
+        return Stream.ofNullable(pass.reports.get(source))
+                .flatMap(host -> host.capacity.migrations().stream())
+                .filter(order -> pass.catalog
+                        .vm(order.vm())
+                        .filter(entry -> !entry.at().host().equals(source))
+                        .isPresent())
+                .count();
     }
 
     private void order(Pass pass, VmEntry entry, HostId destination, Need need) {

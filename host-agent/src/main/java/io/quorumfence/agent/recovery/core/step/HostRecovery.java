@@ -272,10 +272,8 @@ public final class HostRecovery {
     }
 
     private void awaitPublication(HostInput.PublicationAsked asked) {
-        long askedNs = agenda.nowNs;
-        BooleanSupplier isPublished = () ->
-                !isEnabled || (scans.hasScannedSince(askedNs) && core.catalog().isPublished());
-        scans.soon();
+        BooleanSupplier isScanned = scans.next();
+        BooleanSupplier isPublished = () -> !isEnabled || (isScanned.getAsBoolean() && core.catalog().isPublished());
         agenda.await(isPublished, asked.limitNs(), () -> agenda.reply(asked.caller(), isPublished.getAsBoolean()));
     }
 

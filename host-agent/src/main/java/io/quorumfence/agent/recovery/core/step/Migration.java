@@ -49,9 +49,8 @@ final class Migration {
 
     /** Begins with a fresh description of the VM, which the destination has to have. */
     void begin() {
-        long askedNs = agenda.nowNs;
         scans.refresh(vm);
-        require(() -> scans.hasScannedSince(askedNs), "libvirt on " + self + " did not describe the VM", () -> {
+        require(scans.next(), "libvirt on " + self + " did not describe the VM", () -> {
             mover.send(order);
             String unconfirmed = order.destination() + " did not confirm the VM's autostart and snapshots";
             require(() -> mover.isReceived(order), unconfirmed, () -> {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core.step;
 
+import java.util.function.BooleanSupplier;
 import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
@@ -41,7 +42,10 @@ final class Scans {
     private boolean isPrepared;
     private boolean isWatching;
     private boolean isWanted;
-    private long scannedFromNs = Long.MIN_VALUE;
+    /** The numbers of the latest scan that has begun, and of the latest that is in the catalog. */
+    private long begun;
+
+    private long written;
     /** When the hypervisor last ended a scan or a start. */
     private long answeredNs;
 
@@ -93,15 +97,17 @@ final class Scans {
         answeredNs = agenda.nowNs;
     }
 
-    /** Whether a scan that began after that time is in the catalog. */
-    boolean hasScannedSince(long sinceNs) {
-        return scannedFromNs > sinceNs;
+    /** Asks for a scan, and tells when one that began after this call is in the catalog. It may begin in this step. */
+    BooleanSupplier next() {
+        long before = begun;
+        soon();
+        return () -> written > before;
     }
 
     /** Why this host can take no VM; empty if it can. */
     String trouble() {
         return scanning.failure()
-                .orElse(scannedFromNs == Long.MIN_VALUE || isSilent() ? RecoveryCalls.Capacity.NO_ANSWER : "");
+                .orElse(written == 0 || isSilent() ? RecoveryCalls.Capacity.NO_ANSWER : "");
     }
 
     private boolean isSilent() {
@@ -126,6 +132,7 @@ final class Scans {
 
     private void list(Runnable scanned, Runnable next, Consumer<Call.Failure> failed) {
         long begunNs = agenda.nowNs;
+        begun++;
         Scan.Cell cell = agenda.cell();
         Map<VmId, String> expected = core.expected();
         changed.addAll(core.inquiries().takeNew());
@@ -170,7 +177,7 @@ final class Scans {
     private void scanned(Scan scan) {
         core.scanned(scan, agenda.nowNs).forEach(this::carryOut);
         idleNs = IDLE_NS + Math.min(Agenda.SECOND, scan.active().size() / IDLE_VMS * IDLE_STEP_NS);
-        scannedFromNs = scan.begunNs();
+        written = begun;
         answeredNs = agenda.nowNs;
     }
 
