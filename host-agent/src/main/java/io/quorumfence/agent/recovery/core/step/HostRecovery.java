@@ -273,7 +273,8 @@ public final class HostRecovery {
 
     private void awaitPublication(HostInput.PublicationAsked asked) {
         BooleanSupplier isScanned = scans.next();
-        BooleanSupplier isPublished = () -> !isEnabled || (isScanned.getAsBoolean() && core.catalog().isPublished());
+        BooleanSupplier isPublished =
+                () -> !isEnabled || (isScanned.getAsBoolean() && core.catalog().isPublished());
         agenda.await(isPublished, asked.limitNs(), () -> agenda.reply(asked.caller(), isPublished.getAsBoolean()));
     }
 

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.recovery.core.step;
 
-import java.util.function.BooleanSupplier;
 import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Scans the hypervisor after its events and every second or two, and carries out what each scan calls for. */
@@ -106,8 +106,7 @@ final class Scans {
 
     /** Why this host can take no VM; empty if it can. */
     String trouble() {
-        return scanning.failure()
-                .orElse(written == 0 || isSilent() ? RecoveryCalls.Capacity.NO_ANSWER : "");
+        return scanning.failure().orElse(written == 0 || isSilent() ? RecoveryCalls.Capacity.NO_ANSWER : "");
     }
 
     private boolean isSilent() {
