@@ -8,10 +8,9 @@ import io.quorumfence.model.RefusalStreak;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.CellRecord;
-import java.util.Map;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Delays a refusal that may rest on old news. A script that stops or starts a VM on one host and then starts or
@@ -25,9 +24,12 @@ final class HandoverWait {
     /** Nobody waits for the answer: the record that it brings is applied like any other. */
     private record SourceWanted() implements Pending {}
 
+    /** This host has known a record with this next number since that time. */
+    private record Numbered(long next, long sinceNs) {}
+
     private final PermitContext agent;
-    /** The record's recent next numbers, each under the time from which this host knew it. */
-    private final TreeMap<Long, Long> numbers = new TreeMap<>();
+    /** The record's recent next numbers, the oldest first. */
+    private final List<Numbered> numbers = new ArrayList<>();
 
     private long readNs = Timing.NEVER;
     private RefusalStreak streak = RefusalStreak.NONE;
@@ -39,22 +41,26 @@ final class HandoverWait {
     void copyFrom(HandoverWait other) {
         streak = other.streak;
         readNs = other.readNs;
-        numbers.putAll(other.numbers);
+        numbers.addAll(other.numbers);
     }
 
     void noteRecord(long nowNs) {
         long next = agent.record().map(CellRecord::nextNumber).orElse(0L);
         if (next != numberAt(nowNs)) {
-            numbers.put(nowNs, next);
+            numbers.add(new Numbered(next, nowNs));
         }
-        Optional.ofNullable(numbers.floorKey(nowNs - Migrations.RESERVED_NS))
-                .ifPresent(oldest -> numbers.headMap(oldest).clear());
+        while (numbers.size() > 1 && nowNs - numbers.get(1).sinceNs() > Migrations.RESERVED_NS) {
+            numbers.remove(0);
+        }
     }
 
     private long numberAt(long ns) {
-        return Optional.ofNullable(numbers.floorEntry(ns))
-                .map(Map.Entry::getValue)
-                .orElse(0L);
+        for (int i = numbers.size() - 1; i >= 0; i--) {
+            if (numbers.get(i).sinceNs() <= ns) {
+                return numbers.get(i).next();
+            }
+        }
+        return 0;
     }
 
     /** A question may reach the core long after the hook has asked it. An owner that is newer is not its source. */
