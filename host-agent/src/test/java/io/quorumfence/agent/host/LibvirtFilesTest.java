@@ -34,6 +34,13 @@ class LibvirtFilesTest {
         assertThat(isRestored("<job type='modify' async='none'/>", LOADED)).isTrue();
     }
 
+    @Test
+    void aLongCommandLineDoesNotHideTheStart() throws IOException {
+        String disks = "-blockdev '{\"driver\":\"host_device\",\"filename\":\"/dev/drbd1000\"}' \\\n".repeat(1000);
+
+        assertThat(isRestored("", BOOTED + disks + "-incoming defer \\\n")).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"migration in", "start"})
     void aVmThatIsStillLoadingIsNotRestored(String job) throws IOException {
