@@ -157,6 +157,7 @@ class DiskChecksTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void demotesOnlyADeviceThatIsStillFrozen() throws IOException {
         Path drbdsetup =
                 script("drbdsetup", "echo \"$*\" >>\"$0.calls\"; cat \"$0.out\"; printf 'resource cs-1 {\\n}\\n'");
@@ -175,23 +176,5 @@ class DiskChecksTest {
         assertThat(next()).isEqualTo(ReadResult.FROZEN);
         assertThat(dir.resolve("drbdsetup.calls"))
                 .hasContent("events2 --now all\nshow all\n" + "events2 --now all\n".repeat(2) + "cs-1");
-    }
-
-    @Test
-    void demotesNinetyDevicesWithOneListingAndOneCall() throws IOException {
-        Path drbdsetup = script("drbdsetup", "echo \"$1 $#\" >>\"$0.calls\"; cat \"$0.out\"");
-        StringBuilder status = new StringBuilder();
-        List<String> frozen = new ArrayList<>();
-        for (int i = 0; i < 90; i++) {
-            status.append("exists resource name:r" + i + " role:Primary suspended:quorum force-io-failures:no\n")
-                    .append("exists device name:r" + i + " minor:" + i + " quorum:no\n");
-            frozen.add("/dev/drbd" + i);
-        }
-        Files.writeString(dir.resolve("drbdsetup.out"), status + "exists -\n");
-        Disks disks = new Disks(Map.of("drbdsetup", drbdsetup, "qf-drbd-demote", drbdsetup));
-
-        disks.failRequests(frozen);
-
-        assertThat(dir.resolve("drbdsetup.calls")).hasContent("events2 3\nr0 90");
     }
 }

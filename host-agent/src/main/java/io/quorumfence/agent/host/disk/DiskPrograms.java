@@ -45,19 +45,8 @@ final class DiskPrograms {
 
     /** Empty if the command fails or takes too long. */
     String output(String name, String... arguments) {
-        return output(name, commands.computeIfAbsent(words(name, List.of(arguments)), Program::isolated));
-    }
-
-    /** For a command that does not hang, and whose arguments differ each time. */
-    void runOnce(String name, List<String> arguments) {
-        output(name, Program.isolated(words(name, arguments)));
-    }
-
-    private List<String> words(String name, List<String> arguments) {
-        return Stream.concat(Stream.of(file(name)), arguments.stream()).toList();
-    }
-
-    private String output(String name, Program program) {
+        Program program = commands.computeIfAbsent(
+                Stream.concat(Stream.of(file(name)), Stream.of(arguments)).toList(), Program::isolated);
         try {
             synchronized (program) {
                 Program.Ended ended =

@@ -136,14 +136,12 @@ public final class Disks {
     /**
      * Makes a disk that is {@link ReadResult#FROZEN} fail the requests that it holds. Blocks. Kill its VM first,
      * because a request can also succeed, and the resync then discards that write.
+     *
+     * @deprecated The agent never calls it, because the fence helper demotes a resource after its kill.
      */
+    @Deprecated
     public void failRequests(String path) throws IOException {
-        failRequests(List.of(path));
-    }
-
-    /** The same for many disks in one pass. */
-    public void failRequests(List<String> paths) throws IOException {
-        DrbdDevice.failRequests(paths.stream().map(Identities.read()::locate).toList(), programs);
+        DrbdDevice.failRequests(Identities.read().locate(path), programs);
     }
 
     /** Blocks, but does not touch the disk. */

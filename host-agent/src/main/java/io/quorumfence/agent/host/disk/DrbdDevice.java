@@ -73,17 +73,14 @@ final class DrbdDevice implements StorageKind {
         return Disk.text(disks.get(0).host().root().resolve("sys/module/drbd/version"));
     }
 
-    /** Makes frozen volumes fail the requests that they hold. Looks again first, because the quorum may be back. */
-    static void failRequests(List<Disk> disks, DiskPrograms programs) {
+    /** Makes a frozen volume fail the requests that it holds. Looks again first, because the quorum may be back. */
+    static void failRequests(Disk disk, DiskPrograms programs) {
+        String minor = DrbdStatus.minor(disk.path()).orElse("");
         DrbdStatus status = status(programs);
-        List<String> resources = disks.stream()
-                .flatMap(disk -> DrbdStatus.minor(disk.path()).stream())
-                .filter(minor -> status.of(minor) == ReadResult.FROZEN)
-                .flatMap(minor -> status.resourceOf(minor).stream())
-                .toList();
-        if (!resources.isEmpty()) {
-            LOG.warn("Demoting DRBD resources without quorum, so that their writes fail. resources={}", resources);
-            programs.runOnce("qf-drbd-demote", resources);
+        if (status.of(minor) == ReadResult.FROZEN) {
+            String resource = status.resourceOf(minor).orElseThrow();
+            LOG.warn("Demoting a DRBD resource without quorum, so that its writes fail. resource={}", resource);
+            programs.output("qf-drbd-demote", resource);
         }
     }
 
