@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 
 /** The cell that a command is about. */
 final class CellOption {
-    @Option(names = "--cell", paramLabel = "CELL", description = "which cell, where the coordinator has several")
+    @Option(names = "--cell", paramLabel = "CELL", description = "only this cell, if there are several")
     @Nullable
     String name;
 }

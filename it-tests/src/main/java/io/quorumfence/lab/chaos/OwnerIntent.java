@@ -135,7 +135,7 @@ final class OwnerIntent {
 
     /** Stops expecting what is missing now, so that each loss is reported once. */
     void accept(Inventory now) {
-        persistent.entrySet().removeIf(vm -> now.stored(vm.getKey()).stream().noneMatch(vm.getValue()::isKeptBy));
+        persistent.keySet().removeIf(uuid -> !isKept(uuid, now));
         running.removeIf(uuid -> now.running(uuid).isEmpty());
     }
 
