@@ -109,7 +109,13 @@ public final class SimOwners {
         VmSpec spec = images.write(vm, images.create(SimImages.SHARED), true);
         BooleanSupplier isSeenDown =
                 () -> last.host == host || recovery.agent(host).considersDead(last.host);
+        // A host that has lost the last change in a restore cannot tell whether the edit was made from it.
+        boolean isBlind = last.lostNs[host.index] != VmChange.NEVER;
+        if (isBlind) {
+            domains.wentBack.add(vm);
+        }
         boolean counts = isDown(vm)
+                && !isBlind
                 && isSeenDown.getAsBoolean()
                 && !movedOn.contains(last)
                 && (last.host == host
