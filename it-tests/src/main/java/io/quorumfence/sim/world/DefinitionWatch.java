@@ -136,8 +136,12 @@ final class DefinitionWatch {
 
     /** A block job makes a start wrong only once it has switched the disk, but its beginning is warning enough. */
     private void judge(SimHost on, VmSpec spec, List<VmChange> later, String start) {
-        if (later.stream().anyMatch(change -> change.endsTheWish() || !change.spec.equals(spec))) {
-            judge(on, spec.vm(), later.get(later.size() - 1).endsTheWish() ? "OWNER" : "DEFINITION", later, start);
+        boolean hasChanged = later.stream().anyMatch(change -> !change.spec.equals(spec));
+        if (hasChanged || later.stream().anyMatch(VmChange::endsTheWish)) {
+            List<VmChange> warnings = later.stream()
+                    .filter(change -> hasChanged || change.kind != Kind.JOB)
+                    .toList();
+            judge(on, spec.vm(), later.get(later.size() - 1).endsTheWish() ? "OWNER" : "DEFINITION", warnings, start);
         }
     }
 
