@@ -242,7 +242,7 @@ final class RequestedStart implements Pursuit {
                         .filter(entry -> pass.runs(entry)
                                 && request.asked.allows(entry.at().host()))
                         .isPresent();
-        if (awaitsStatus && request.leftMs(pass.nowNs) > 0) {
+        if ((awaitsStatus || awaitsOwnersStart(pass)) && request.leftMs(pass.nowNs) > 0) {
             return false;
         }
         Optional<HostId> host = request.mayStart(pass, false);
@@ -254,6 +254,16 @@ final class RequestedStart implements Pursuit {
         }
         // The host's status shows a new run a moment after its report does.
         return host.isEmpty() && (runsOn(pass).isEmpty() || request.hasTakenEffect(pass.nowNs));
+    }
+
+    /** The record shows an owner's start before the catalog does, and another coordinator may report success. */
+    private boolean awaitsOwnersStart(Pass pass) {
+        return runsOn(pass).isEmpty()
+                && pass.facts.permits().stream()
+                        .filter(permit ->
+                                permit.vm().equals(vm) && !permit.requestId().startsWith(RecoveryCalls.REQUEST_PREFIX))
+                        .anyMatch(permit -> request.asked.allows(permit.destination()))
+                && !request.staysBlocked(request.progress(), Request.SETTLE_NS, pass.nowNs);
     }
 
     @Override
