@@ -45,6 +45,10 @@ public final class SimBackup {
             recovery.agent(host).files.clear();
             recovery.agent(host).files.putAll(own == OwnFiles.GO_BACK ? files : Map.of());
             recovery.history.lose(host);
+            // Without its own notes, the host cannot tell a definition that only it has from an old one.
+            stored.values().stream()
+                    .filter(spec -> recovery.history.isUnpublished(host, spec))
+                    .forEach(spec -> domains.wentBack.add(spec.vm()));
         }
         host.note("is restored to " + domains.stored.values() + "; the files of recovery " + own);
     }

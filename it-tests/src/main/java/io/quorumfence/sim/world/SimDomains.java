@@ -39,7 +39,7 @@ public final class SimDomains implements VmEvents {
 
     final Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);
 
-    /** VMs whose stored definitions a restore has changed, or were written while a restore hid the last change. */
+    /** VMs whose stored definitions a restore has changed, or has left without a known relation to the catalog. */
     final Set<VmId> wentBack = new TreeSet<>();
 
     /** Since when another export is mounted in place of the share. */

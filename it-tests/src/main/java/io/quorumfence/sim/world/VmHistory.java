@@ -113,6 +113,16 @@ final class VmHistory {
                 });
     }
 
+    /** Whether the host has made this definition, and no other host must have got it. */
+    boolean isUnpublished(SimHost host, VmSpec spec) {
+        List<VmChange> made = of(spec.vm()).stream()
+                .filter(change -> change.spec.equals(spec))
+                .toList();
+        return !made.isEmpty()
+                && cell.hosts().stream()
+                        .noneMatch(other -> other != host && made.stream().anyMatch(change -> change.isFedTo(other)));
+    }
+
     /** @param scans whether a host's agent is past its start and gets answers from libvirt */
     void look(Predicate<SimHost> scans) {
         long nowNs = cell.time.nowNs();
