@@ -93,6 +93,8 @@ final class HealthMutants {
                                 "pass.catalog.policy(entry).afterTimeoutNs()",
                                 "Long.MAX_VALUE")
                         .shownBy("order-times-out"),
+                planner("order-times-out-in-outage", "StartOrder", "pass.nowNs - cellUpNs > OUTAGE_NS", "false")
+                        .shownBy("order-after-long-outage"),
                 planner("chain-times-out-at-once", "StartOrder", "missing.containsKey(other.vm())", "false")
                         .shownBy("order-times-out"),
                 planner("order-waits-for-stopped-vm", "StartOrder", "pass.facts.isListed(entry.vm())", "true")

@@ -44,6 +44,10 @@ final class GuestAttacks {
                         "order-after-blackout",
                         "all hosts lose power, then the coordinator changes",
                         GuestAttacks::blackout),
+                attack(
+                        "order-after-long-outage",
+                        "all hosts are off for longer than the wait, twice",
+                        GuestAttacks::outage),
                 attack("order-times-out", "the first VM of a chain is never ready", GuestAttacks::timeout),
                 attack("order-without-waiting", "the first VM runs elsewhere, then is stopped", GuestAttacks::noWait));
     }
@@ -153,6 +157,24 @@ final class GuestAttacks {
         next.kill();
         cell.recovery.startCoordinator();
         cell.within(20_000, () -> cell.runs(APP) && cell.runs(WEB), "the other VMs do not run");
+        mustFollow(cell, VM, APP, SimGuests.BOOT_NS);
+        mustFollow(cell, APP, WEB, 4_900 * SimCell.MILLI);
+    }
+
+    private static void outage(RecoveryStage cell) {
+        chain(cell, "1m");
+        for (SimHost host : cell.stage.cell.hosts()) {
+            List.copyOf(host.vms.all()).forEach(host.vms::stopForShutdown);
+            host.shutDown(180_000 * SimCell.MILLI);
+        }
+        cell.run(180_000);
+        cell.within(60_000, () -> cell.runs(VM), "the first VM does not run");
+        cell.run(1_000);
+        cell.stage.must(!cell.runs(APP), "ORDER", "the second VM has not waited");
+        cell.stage.cell.hosts().forEach(host -> host.powerOff("scripted"));
+        cell.run(180_000);
+        cell.stage.cell.hosts().forEach(SimHost::powerOn);
+        cell.within(60_000, () -> cell.runs(VM) && cell.runs(APP) && cell.runs(WEB), "the VMs do not run");
         mustFollow(cell, VM, APP, SimGuests.BOOT_NS);
         mustFollow(cell, APP, WEB, 4_900 * SimCell.MILLI);
     }

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.recovery.lifecycle;
 
+import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.placement.HostVitals;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
@@ -20,6 +21,9 @@ public final class StartOrder {
     /** The alert about a start out of order ends after this time, or when the missing VMs are ready. */
     private static final long ALERT_NS = TimeUnit.MINUTES.toNanos(10);
 
+    /** After so long without a host that is ready for VMs, each wait begins again. The awaited VMs could not boot. */
+    private static final long OUTAGE_NS = TimeUnit.SECONDS.toNanos(5);
+
     private record Wait(long run, long sinceNs) {}
 
     private record Seen(VmEntry.Location at, long sinceNs) {}
@@ -28,6 +32,7 @@ public final class StartOrder {
     private final Map<VmId, Seen> running = new HashMap<>();
     private final Map<VmId, Long> timedOutNs = new TreeMap<>();
     private final Map<VmId, List<VmEntry>> missing = new HashMap<>();
+    private long cellUpNs;
 
     /** @param due the VMs that are down, or may be, and that recovery would restart */
     void observe(Pass pass, List<VmEntry> due) {
@@ -35,7 +40,10 @@ public final class StartOrder {
         running.keySet().retainAll(awaited);
         awaited.forEach(vm -> pass.catalog.vm(vm).ifPresent(entry -> noteRunning(pass, entry)));
 
-        Map<VmId, Wait> before = new HashMap<>(waits);
+        Map<VmId, Wait> before = pass.nowNs - cellUpNs > OUTAGE_NS ? Map.of() : new HashMap<>(waits);
+        if (!pass.facts.having(CellFacts.Health.FIT).isEmpty()) {
+            cellUpNs = pass.nowNs;
+        }
         waits.clear();
         missing.clear();
         for (VmEntry entry : due) {
