@@ -3,12 +3,14 @@ package io.quorumfence.sim.world;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
+import io.quorumfence.record.CellRecord;
 import io.quorumfence.sim.world.SimDiskPaths.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -32,6 +34,7 @@ final class DiskStopWatch {
         long wellNs = Sightings.NEVER;
         long badNs = Sightings.NEVER;
         long failedNs = Sightings.NEVER;
+        long excusedNs = Sightings.NEVER;
         long notWorseNs;
         long notWaitingNs;
     }
@@ -91,8 +94,27 @@ final class DiskStopWatch {
                 && !justified.contains(new Place(host, vm));
         history.notWaitingNs = waits ? history.notWaitingNs : nowNs;
         if (nowNs - history.notWaitingNs > RESUME_NS) {
-            cell.oracle.broken("RESUME", vm + " stays paused on " + host.id + " although its disk works");
+            String what = vm + " stays paused on " + host.id + " although its disk works";
+            Optional<Limit> limit =
+                    Optional.ofNullable(cell.oracle.latest()).flatMap(record -> limitOfOtherOwner(record, host, vm));
+            if (limit.isPresent()) {
+                history.excusedNs = nowNs;
+                cell.oracle.excuses.use(limit.get(), what, vm);
+            } else if (nowNs - history.excusedNs > RESUME_NS) {
+                cell.oracle.broken("RESUME", what);
+            }
         }
+    }
+
+    /** The destination of a failed migration owns the VM until the cell can record that it does not run it. */
+    private Optional<Limit> limitOfOtherOwner(CellRecord record, SimHost host, VmId vm) {
+        return cell.hosts().stream()
+                .filter(other -> other != host)
+                .filter(other -> record.openPermits(vm).stream()
+                        .anyMatch(permit ->
+                                !permit.isMove() && permit.destination().equals(other.id)))
+                .flatMap(other -> new Obstacles(cell, record).ofVm(vm, other).stream())
+                .findFirst();
     }
 
     private boolean isWorseOff(SimHost host, VmId vm) {
