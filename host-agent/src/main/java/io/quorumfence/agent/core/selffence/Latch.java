@@ -203,6 +203,8 @@ public final class Latch {
         latchRetryNs = nowNs + RETRY_NS;
         policy.act(nowNs, out);
         if (stopsVms() && !latchStopDone) {
+            // The next life must wait for the list after this stop, which could otherwise hit that life's VMs.
+            latchListedEmpty = false;
             out.command(new LocalCommand.StopVms(nowNs + timing.actNs(), replica.spared()));
         } else {
             list(out);
