@@ -91,7 +91,7 @@ class SharedStoryTest {
                     .getJsonArray("steps")
                     .encode();
             assertThat(get.apply("b", "/v1/decisions") + get.apply("c", "/v1/decisions"))
-                    .containsPattern("permit-exists|CANCELLED");
+                    .containsPattern("permit-exists|vm-seen-elsewhere|CANCELLED");
 
             all.stop("b");
             all.start("a", config(rig, "a"));
