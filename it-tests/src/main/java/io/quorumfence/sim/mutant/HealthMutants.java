@@ -93,7 +93,11 @@ final class HealthMutants {
                                 "pass.catalog.policy(entry).afterTimeoutNs()",
                                 "Long.MAX_VALUE")
                         .shownBy("order-times-out"),
-                planner("order-times-out-in-outage", "StartOrder", "pass.nowNs - cellUpNs > OUTAGE_NS", "false")
+                planner(
+                                "order-times-out-in-outage",
+                                "StartOrder",
+                                "Math.min(pass.nowNs - lastPassNs, GAP_NS)",
+                                "pass.nowNs - cellUpNs")
                         .shownBy("order-after-long-outage"),
                 planner("chain-times-out-at-once", "StartOrder", "missing.containsKey(other.vm())", "false")
                         .shownBy("order-times-out"),

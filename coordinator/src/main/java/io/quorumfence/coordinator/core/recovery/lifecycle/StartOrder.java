@@ -21,8 +21,8 @@ public final class StartOrder {
     /** The alert about a start out of order ends after this time, or when the missing VMs are ready. */
     private static final long ALERT_NS = TimeUnit.MINUTES.toNanos(10);
 
-    /** After so long without a host that is ready for VMs, each wait begins again. The awaited VMs could not boot. */
-    private static final long OUTAGE_NS = TimeUnit.SECONDS.toNanos(5);
+    /** Of a longer gap between two passes, only this much counts as waited. The gap may have been an outage. */
+    private static final long GAP_NS = TimeUnit.SECONDS.toNanos(5);
 
     private record Wait(long run, long sinceNs) {}
 
@@ -32,6 +32,9 @@ public final class StartOrder {
     private final Map<VmId, Seen> running = new HashMap<>();
     private final Map<VmId, Long> timedOutNs = new TreeMap<>();
     private final Map<VmId, List<VmEntry>> missing = new HashMap<>();
+    private long lastPassNs;
+
+    /** The clock of the waits. It stands still while no host is ready for VMs, because the awaited ones cannot boot. */
     private long cellUpNs;
 
     /** @param due the VMs that are down, or may be, and that recovery would restart */
@@ -40,21 +43,22 @@ public final class StartOrder {
         running.keySet().retainAll(awaited);
         awaited.forEach(vm -> pass.catalog.vm(vm).ifPresent(entry -> noteRunning(pass, entry)));
 
-        Map<VmId, Wait> before = pass.nowNs - cellUpNs > OUTAGE_NS ? Map.of() : new HashMap<>(waits);
+        Map<VmId, Wait> before = new HashMap<>(waits);
         if (!pass.facts.having(CellFacts.Health.FIT).isEmpty()) {
-            cellUpNs = pass.nowNs;
+            cellUpNs += Math.min(pass.nowNs - lastPassNs, GAP_NS);
         }
+        lastPassNs = pass.nowNs;
         waits.clear();
         missing.clear();
         for (VmEntry entry : due) {
             List<VmEntry> unready = unready(pass, entry.vm());
             Wait wait = before.get(entry.vm());
             if (wait == null || wait.run != entry.run() || !pass.facts.isDown(entry)) {
-                wait = new Wait(entry.run(), pass.nowNs);
+                wait = new Wait(entry.run(), cellUpNs);
             }
             if (!unready.isEmpty()) {
                 waits.put(entry.vm(), wait);
-                if (pass.nowNs - wait.sinceNs < pass.catalog.policy(entry).afterTimeoutNs()) {
+                if (cellUpNs - wait.sinceNs < pass.catalog.policy(entry).afterTimeoutNs()) {
                     missing.put(entry.vm(), unready);
                 } else {
                     timedOutNs.put(entry.vm(), pass.nowNs);
@@ -64,7 +68,7 @@ public final class StartOrder {
         // In a chain, each VM gets its whole timeout from when the one before it has stopped waiting.
         missing.forEach((vm, unready) -> {
             if (unready.stream().anyMatch(other -> missing.containsKey(other.vm()))) {
-                waits.computeIfPresent(vm, (id, wait) -> new Wait(wait.run, pass.nowNs));
+                waits.computeIfPresent(vm, (id, wait) -> new Wait(wait.run, cellUpNs));
             }
         });
         timedOutNs
