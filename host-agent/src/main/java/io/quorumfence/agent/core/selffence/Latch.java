@@ -205,6 +205,7 @@ public final class Latch {
         if (stopsVms() && !latchStopDone) {
             // The next life must wait for the list after this stop, which could otherwise hit that life's VMs.
             latchListedEmpty = false;
+            latchQuestion = 0;
             out.command(new LocalCommand.StopVms(nowNs + timing.actNs(), replica.spared()));
         } else {
             list(out);
