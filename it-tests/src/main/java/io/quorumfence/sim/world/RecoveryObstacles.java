@@ -34,7 +34,8 @@ final class RecoveryObstacles {
             return when(isStartUnpublished(shown), Limit.CATALOG_BEHIND);
         }
         if (shown.startsWith("held definitions-differ")) {
-            return when(namesRestoredHost(shown) || hasChangedUnwatched(), Limit.CHAIN_IN_DOUBT);
+            return when(
+                    namesRestoredHost(shown) || namesUnrelated(shown) || hasChangedUnwatched(), Limit.CHAIN_IN_DOUBT);
         }
         if (shown.startsWith("held definition-gone")) {
             // A migration that no agent has seen looks like an undefine on its source.
@@ -90,9 +91,19 @@ final class RecoveryObstacles {
 
     /** The restore of one host excuses no doubt about the definition on another. */
     private boolean namesRestoredHost(String shown) {
+        return named(shown).anyMatch(domains -> domains.wentBack.contains(vm));
+    }
+
+    private boolean namesUnrelated(String shown) {
+        return named(shown)
+                .anyMatch(domains ->
+                        domains.stored(vm).filter(domains.unrelated::contains).isPresent());
+    }
+
+    private Stream<SimDomains> named(String shown) {
         return cell.hosts().stream()
                 .filter(host -> shown.matches(".* (on|from) " + host.id + "\\b.*"))
-                .anyMatch(host -> recovery.domains(host).wentBack.contains(vm));
+                .map(recovery::domains);
     }
 
     /** The VM left a disk, and no agent need have seen that before the VM ended. A restore looks the same. */

@@ -45,10 +45,10 @@ public final class SimBackup {
             recovery.agent(host).files.clear();
             recovery.agent(host).files.putAll(own == OwnFiles.GO_BACK ? files : Map.of());
             recovery.history.lose(host);
-            // Without its own notes, the host cannot tell a definition that only it has from an old one.
+            // Without those files, the host cannot tell a definition that only it has from an old one.
             stored.values().stream()
                     .filter(spec -> recovery.history.isUnpublished(host, spec))
-                    .forEach(spec -> domains.wentBack.add(spec.vm()));
+                    .forEach(domains.unrelated::add);
         }
         host.note("is restored to " + domains.stored.values() + "; the files of recovery " + own);
     }

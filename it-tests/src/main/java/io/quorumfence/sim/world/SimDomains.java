@@ -7,6 +7,7 @@ import io.quorumfence.model.recovery.VolumeFact;
 import io.quorumfence.sim.world.VmChange.Kind;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,8 +40,11 @@ public final class SimDomains implements VmEvents {
 
     final Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);
 
-    /** VMs whose stored definitions a restore has changed, or has left without a known relation to the catalog. */
+    /** VMs whose stored definitions a restore has changed. */
     final Set<VmId> wentBack = new TreeSet<>();
+
+    /** Definitions whose relation to the catalog this host cannot know, because a restore took its files of recovery. */
+    final Set<VmSpec> unrelated = new HashSet<>();
 
     /** Since when another export is mounted in place of the share. */
     long otherExportNs = Long.MAX_VALUE;

@@ -112,7 +112,7 @@ public final class SimOwners {
         // A host that has lost the last change in a restore cannot tell whether the edit was made from it.
         boolean isBlind = last.lostNs[host.index] != VmChange.NEVER;
         if (isBlind) {
-            domains.wentBack.add(vm);
+            domains.unrelated.add(spec);
         }
         boolean counts = isDown(vm)
                 && !isBlind
