@@ -165,8 +165,8 @@ public final class Catalog {
         }
 
         /** An agent before 0.6 reads a beat's settled stamp as a change of the nil UUID, and passes it on. */
-        public boolean namesVm() {
-            return !vm.equals(NO_VM);
+        private boolean namesVm() {
+            return edit >= 0 || !vm.equals(NO_VM);
         }
     }
 
@@ -216,7 +216,7 @@ public final class Catalog {
         }
 
         public Sync {
-            announced = List.copyOf(announced);
+            announced = announced.stream().filter(Change::namesVm).toList();
             reached = List.copyOf(reached);
             omitted = List.copyOf(omitted);
         }

@@ -41,7 +41,7 @@ public final class Confirmations {
     /** An agent feeds a change of its own together with the entry, unless it only knows of it from its old beat. */
     private void noteLosses(HostId from, Catalog.Changes changes, Catalog.Sync sync) {
         sync.announced().stream()
-                .filter(change -> change.by().equals(from) && change.namesVm())
+                .filter(change -> change.by().equals(from))
                 // A restored agent names the older change that its files have.
                 .forEach(
                         change -> lost.merge(change.vm(), change, (old, now) -> old.stamp() > now.stamp() ? old : now));

@@ -6,6 +6,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,5 +30,18 @@ class ConfirmationsTest {
                         List.of(entry), List.of(), List.of(), new Catalog.Sync(List.of(change), List.of(), List.of())));
 
         assertThat(confirmations.isLost(change)).isEqualTo(isLost);
+    }
+
+    @Test
+    void anOlderAgentsSettledStampIsNoLostChangeAfterARestart() {
+        Catalog.Change settled = new Catalog.Change(new VmId(new UUID(0, 0)), 100, -1, H1);
+        Catalog.Change change = new Catalog.Change(VM, 100, 0, H1);
+        Catalog catalog = new Catalog();
+        catalog.merge(new Catalog.Sync(List.of(settled, change), List.of(), List.of()));
+        Confirmations confirmations = new Confirmations();
+
+        confirmations.restarted(H1, List.copyOf(catalog.latestChanges(H1)));
+
+        assertThat(confirmations.lost()).containsExactly(change);
     }
 }

@@ -336,8 +336,7 @@ public final class Pass {
     public void showUnknown(HostId host) {
         // The last beat of a host that was shut down lists no VM, but still names the runs that a peer lacks.
         Stream<VmId> named = catalog.latestChanges(host).stream()
-                .filter(change -> change.namesVm()
-                        && change.run() > catalog.lastRun(change.vm())
+                .filter(change -> change.run() > catalog.lastRun(change.vm())
                         && facts.host(host).health() == CellFacts.Health.GONE
                         && !facts.removed().contains(host)
                         && !facts.isListed(change.vm()))
