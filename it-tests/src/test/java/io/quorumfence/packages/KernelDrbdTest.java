@@ -51,6 +51,7 @@ class KernelDrbdTest {
     @AfterEach
     void repair() {
         cell.repair();
+        cell.host(1).attempt("qf host resume kvm2");
         onBoth("drbdadm down r0; lvremove -y local/r0; rm -f /etc/libvirt/hooks/qemu.d/drbd");
     }
 
@@ -73,7 +74,7 @@ class KernelDrbdTest {
 
         cell.host(1).attempt("qf host drain kvm2 --wait 1s");
         cell.awaitRecovery("mover", "set allow-two-primaries");
-        onBoth(recipe("Live migration").replace("NAME", "r0"));
+        onBoth(recipe("Live migration", "`(drbdadm .*?)`").replace("NAME", "r0"));
         cell.awaitWriting(third, "mover");
         second.await("drbdadm role r0 | grep Secondary/Primary");
         cell.host(1).run("qf host resume kvm2");
@@ -113,7 +114,7 @@ class KernelDrbdTest {
     }
 
     private void promoteByHook(String vm) throws IOException {
-        onBoth(recipe("Promotion"));
+        onBoth(recipe("Promotion", "```sh\n(.*?)```"));
         cell.host(1).run("qf vm policy " + vm + " --hosts kvm2,kvm3");
         cell.awaitProtected(vm);
     }
@@ -122,9 +123,10 @@ class KernelDrbdTest {
         LabBoot.together(List.of(() -> second.run(script), () -> third.run(script)));
     }
 
-    private static String recipe(String heading) throws IOException {
+    /** The first match of the pattern's group in that section of the manual. */
+    private static String recipe(String heading, String pattern) throws IOException {
         String page = Files.readString(Checkout.find().home().resolve("docs/reference/drbd.md"));
-        return Pattern.compile("(?s)## " + heading + ".*?```sh\n(.*?)```")
+        return Pattern.compile("(?s)## " + heading + "(?:(?!\n## ).)*?" + pattern)
                 .matcher(page)
                 .results()
                 .toList()

@@ -41,9 +41,10 @@ class KernelSanTest {
         home.run("lvextend -L 16M " + VOLUME);
         followTheRemedy("on-lv", "lvchange --refresh [\\w/-]+", spare);
 
-        cell.nas().run("""
-                truncate -s +8M /srv/lun1
-                tgtadm --mode logicalunit --op delete --tid 1 --lun 1
+        cell.nas().run("truncate -s +8M /srv/lun1");
+        // The target refuses the deletion while it serves a request.
+        cell.nas().await("""
+                tgtadm --mode logicalunit --op delete --tid 1 --lun 1 &&
                 tgtadm --mode logicalunit --op new --tid 1 --lun 1 --backing-store /srv/lun1""");
         home.run("iscsiadm -m session --rescan; multipathd resize map lun");
         followTheRemedy("on-lun", "for p in .*? resize map lun", spare);
