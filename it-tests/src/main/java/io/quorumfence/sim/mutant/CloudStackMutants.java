@@ -74,7 +74,13 @@ final class CloudStackMutants {
                 of("eviction-forgotten", "evicted", "Evictions.java", "nowNs - answeredNs > KEPT_NS", "true"),
                 of("eviction-kept", "evicted-unknown", "Evictions.java", "nowNs - answeredNs > KEPT_NS", "false"),
                 of("disabled-host-is-marked", "disabled", PLAN, "if (!cloud.isEnabled()) {", "if (false) {"),
-                of("unmarked-host-is-enabled", "degraded-by-hand", PLAN, "cloud.marks().isEmpty() || ", ""),
+                of("unmarked-host-is-enabled", "degraded-by-hand", PLAN, "cloud.marks().isEmpty() || ", "")
+                        .coveredBecause("a cancellation waits for the pools, which are read only for a marked host")
+                        .and(new Mutant.Edit(
+                                COORDINATOR,
+                                PLANNER,
+                                "cloud.isDegraded() && !cloud.marks().isEmpty()",
+                                "cloud.isDegraded()")),
                 of("mark-outranks-administrator", "degraded-again", PLAN, "!event.user().equals(mark.user())", "false"),
                 of("mark-goes-before-the-job", "late-job", PLAN, "cloud.isUp() || !cloud.isEnabled()", "true"),
                 of("newer-mark-is-ignored", "newer-mark", PLAN, "mark.incarnation() >= incarnation", "false"),

@@ -39,8 +39,6 @@ final class DefinitionMutants {
                         .shownBy("recovery-behind-unnamed"),
                 of(PLANNER, "coordinators-entry-suffices", "Holds", ".or(() -> unshared(entry))", "")
                         .shownBy("recovery-behind-coordinator"),
-                agent("order-ignores-edit", "VmStarter", "Objects.requireNonNullElse(order.edit(), 0L)", "0")
-                        .shownBy("recovery-behind-destination"),
                 agent("crash-holds-the-vm", "VmTracker", "if (isRestartAsKnown) {", "if (false) {")
                         .coveredBecause("a change that leaves the machine as all hosts know it holds no VM")
                         .and(new Mutant.Edit(AGENT, "HostCatalog.java", "isRerun ? true : null", "null"))
@@ -57,8 +55,6 @@ final class DefinitionMutants {
                         .shownBy("stopped-vm-host-erased"),
                 agent("moved-definition-stays", "DefinitionJudge", "if (isDisplaced(copy)) {", "if (false) {")
                         .shownBy("stopped-vm-undefined"),
-                agent("inquiry-never-lapses", "Inquiries", "open.containsKey(source.inquiry())", "true")
-                        .shownBy("stopped-vm-coordinator-dies"),
                 of(PLANNER, "first-definition-wins", "StoredDoubt", "!StoredVm.differ(latest)", "true")
                         .shownBy("stopped-vm-differs"),
                 model(

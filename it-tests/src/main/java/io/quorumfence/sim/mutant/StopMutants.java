@@ -38,7 +38,7 @@ final class StopMutants {
                         "GuestStops",
                         "jobs.stopping.putIfAbsent(stop.order.vm(), stop)",
                         "{}",
-                        "cell-shutdown-alone"),
+                        "maintenance-restart-new-agent"),
                 of(
                         "guest-asked-after-resume",
                         AGENT,

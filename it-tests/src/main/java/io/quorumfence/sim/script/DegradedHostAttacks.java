@@ -74,9 +74,11 @@ final class DegradedHostAttacks {
 
     private static void two(RecoveryStage cell) {
         cell.run(30_000);
+        // The migrations must outlast the time between the reports of the two hosts.
+        cell.recovery.links.setupNs = 3_000 * SimCell.MILLI;
         fail(cell, Defect.NO_CARRIER, 1, 2);
         cell.within(
-                45_000,
+                55_000,
                 () -> {
                     boolean both = !cell.h(1).vms.leaving.isEmpty()
                             && !cell.h(2).vms.leaving.isEmpty();

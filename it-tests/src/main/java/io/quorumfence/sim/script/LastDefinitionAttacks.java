@@ -96,9 +96,10 @@ final class LastDefinitionAttacks {
 
     private static void lateUpdate(RecoveryStage cell) {
         moveDefinition(cell);
+        cell.domains(2).afterUpdate = () -> cell.h(2).vms.libvirtHangs = true;
         cell.owners.snapshot(cell.h(1), VM);
         cell.within(START_MS, () -> cell.domains(2).stored(VM).equals(cell.live()), "h2 does not follow the disk");
-        cell.h(2).vms.libvirtHangs = true;
+        cell.domains(2).afterUpdate = () -> {};
         snapshot(cell);
         cell.h(2).vms.libvirtHangs = false;
         cell.run(START_MS);

@@ -42,6 +42,7 @@ final class MaintenanceAttacks {
                 attack("restart", "keeps-room", "a later drain wants its place", MaintenanceAttacks::keepsRoom),
                 attack("restart", "ignored", "its guest ignores the request", MaintenanceAttacks::ignored),
                 attack("restart", "resumed", "the drain ends before its guest reacts", MaintenanceAttacks::resumed),
+                attack("restart", "new-agent", "its agent restarts meanwhile", MaintenanceAttacks::newAgent),
                 attack("restart", "host-reboots", "a plain reboot waits for it", MaintenanceAttacks::slowInReboot),
                 attack("restart", "rolling", "qf cell reboot", MaintenanceAttacks::rolling),
                 attack("stop", "drained", "it stays off until the resume", MaintenanceAttacks::stops),
@@ -110,6 +111,18 @@ final class MaintenanceAttacks {
         coordinator.resume(first, true);
         cell.mustHaveStarted(0, 40_000);
         must(first.vms.isRunning(VM), "the guest is shut down after the drain has ended");
+    }
+
+    /** Only the saved order tells the new agent that the guest's shutdown was not its owner's wish. */
+    private void newAgent() {
+        recovery.stops.shutdownNs.put(VM, 15_000 * SimCell.MILLI);
+        coordinator.drain(first, "");
+        cell.run(5_000);
+        coordinator.kill();
+        cell.stage.restartAgent(1, 1_000);
+        cell.run(20_000);
+        recovery.startCoordinator();
+        cell.mustHaveStarted(1, 20_000);
     }
 
     private void slowInReboot() {

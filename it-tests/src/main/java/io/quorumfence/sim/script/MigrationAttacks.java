@@ -101,7 +101,7 @@ final class MigrationAttacks {
         fillHost(Memory.idle(256 * GIB));
         long neededMs = links.neededMs(512 * GIB);
         long plannedMs = coordinator.planDrain(source).durationMs();
-        long tookMs = drain(neededMs * 13 / 10, source.vms::isEmpty, "the drain takes over 1.3 times the link's time");
+        long tookMs = drain(neededMs * 12 / 10, source.vms::isEmpty, "the drain takes over 1.2 times the link's time");
         stage.cell.trace.note(
                 stage.cell.time.nowNs(),
                 "the drain took " + tookMs + " ms; the link needs " + neededMs + " ms, the plan said " + plannedMs);

@@ -132,32 +132,31 @@ final class OperatorAttacks {
 
     /** Each fenced host that comes back changes the counts twice, and the record knows the last ones only. */
     private static String forgotten() {
-        List<CellConfig> configs = Schedule.configs(5, 1, 1, Profile.FAST.deadlines(), REBOOT, 40, false);
+        List<CellConfig> configs = Schedule.configs(9, 1, 1, Profile.FAST.deadlines(), REBOOT, 40, false);
         List<CellConfig> mixed = new ArrayList<>(configs);
         mixed.set(
                 0,
-                Schedule.configs(5, 1, 1, Profile.FAST.deadlines(), LOG_ONLY, 40, false)
+                Schedule.configs(9, 1, 1, Profile.FAST.deadlines(), LOG_ONLY, 40, false)
                         .get(0));
         Stage stage = new Stage(mixed, 42);
-        stage.h(2).adopt(OTHER);
         stage.run(2_000);
         stage.powerOff(1);
-        for (int round = 0; round < 6; round++) {
-            stage.powerOff(2);
-            stage.must(stage.await(40_000, () -> stage.isGone(2)), "SCRIPT", "h2 is not gone");
-            stage.h(2).powerOn();
-            stage.must(stage.await(20_000, () -> stage.leaseLives(2)), "SCRIPT", "h2 is not back");
-            stage.h(2).adopt(OTHER);
-            stage.run(3_000);
+        for (int peer : List.of(2, 3, 4, 5, 6, 7, 8, 9)) {
+            stage.h(peer).adopt(new VmId(new UUID(8, peer)));
+            stage.run(2_000);
+            stage.powerOff(peer);
+            stage.must(stage.await(40_000, () -> stage.isGone(peer)), "SCRIPT", "h" + peer + " is not gone");
+            stage.h(peer).powerOn();
+            stage.must(stage.await(20_000, () -> stage.leaseLives(peer)), "SCRIPT", "h" + peer + " is not back");
         }
-        for (int agent = 2; agent <= 5; agent++) {
+        for (int agent = 2; agent <= 9; agent++) {
             stage.h(agent).agent.stop(); // who begins now has no promise from before
             stage.run(50);
             stage.h(agent).agent.start();
             stage.run(3_000);
         }
         stage.run(10_000);
-        for (int agent = 2; agent <= 5; agent++) {
+        for (int agent = 2; agent <= 9; agent++) {
             told(stage, agent, 1, life(stage, 1), true);
         }
         stage.must(stage.await(15_000, () -> isProvenByWord(stage, 1)), "I7", "the word leads to no proof any more");

@@ -116,7 +116,7 @@ final class PlacementAttacks {
         full.lose(full.cell.h(3));
         full.must(!full.beginsMove(plan, vm, preferred), "the plan goes on without h3");
         full.must(
-                full.balance(full.cell.coordinator.planBalance().orElseThrow())
+                full.cell.coordinator.planBalance().filter(full::balance).isPresent()
                         && full.cell.h(2).vms.isRunning(vm),
                 "a new plan does not move the VM");
     }

@@ -38,6 +38,9 @@ public final class SimDomains implements VmEvents {
     /** VMs that leave this host without their stored definition, as with a plain virsh migrate --live. */
     public final Set<VmId> leavesDefinition = new TreeSet<>();
 
+    /** Runs when the agent has updated the disks of a definition, before the scan that follows at once. */
+    public Runnable afterUpdate = () -> {};
+
     final Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);
 
     /** VMs whose stored definitions a restore has changed. */

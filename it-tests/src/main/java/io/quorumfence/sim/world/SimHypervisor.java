@@ -216,6 +216,7 @@ final class SimHypervisor {
             adopt(adopt.vm(), adopt.source());
         } else if (action instanceof HostAction.UpdateDisks update) {
             updateDisks(update);
+            domains.afterUpdate.run();
         } else if (action instanceof HostAction.AbortArrival abort
                 && host.vms.isArriving(abort.vm())
                 && host.vms.domainId(abort.vm()) == abort.id()) {

@@ -309,6 +309,23 @@ class StoppedVmsTest {
     }
 
     @Test
+    void anOrderStartsNothingOnceItsInquiryHasLapsed() {
+        first.define("a");
+        var inquiry = new InventoryCalls.Inquiry("i", VM, null);
+        first.core.inquiries().ask(inquiry, first.nowNs);
+        long version = first.catalog.latestCopies(VM).get(0).version();
+        var order =
+                new RecoveryCalls.Start(VM, 0, 1, null, new InventoryCalls.Source("i", H1, version, version, false));
+
+        first.nowNs += InventoryCalls.INQUIRY_NS + 1;
+        first.scan();
+        assertThat(first.core.starter().order(order, CELL).accepted()).isFalse();
+
+        first.core.inquiries().ask(inquiry, first.nowNs);
+        assertThat(first.core.starter().order(order, CELL).accepted()).isTrue();
+    }
+
+    @Test
     void theTemplateOfAStoppedCloneStartsOnlyByForce() {
         VmId clone = new VmId(new UUID(1, 1));
         List<String> ids = List.of("export nas:/base");

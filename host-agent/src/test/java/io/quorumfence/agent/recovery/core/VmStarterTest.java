@@ -58,6 +58,16 @@ class VmStarterTest {
         assertThat(starter.isUnderWay(order)).isFalse();
     }
 
+    @Test
+    void refusesAnOrderThatNamesAnEditWhichThisHostLacks() {
+        host.crash();
+        var order = new RecoveryCalls.Start(
+                CoreHost.VM, host.entry().run(), PERMIT, host.entry().edit() + 1);
+
+        assertThat(starter.order(order, host.cell()).accepted()).isFalse();
+        assertThat(starter.order(host.order(), host.cell()).accepted()).isTrue();
+    }
+
     private Optional<String> earlyCheck(PermitBasis basis, Runnable meanwhile) {
         host.crash();
         EarlyChecks<String> early = new EarlyChecks<>(CoreHost.H1);
