@@ -46,7 +46,7 @@ public final class SimDomains implements VmEvents {
     /** VMs whose stored definitions a restore has changed. */
     final Set<VmId> wentBack = new TreeSet<>();
 
-    /** Definitions whose relation to the catalog this host cannot know, because a restore took its files of recovery. */
+    /** Definitions whose relation to the catalog this host cannot know, because of a restore. */
     final Set<VmSpec> unrelated = new HashSet<>();
 
     /** Since when another export is mounted in place of the share. */
