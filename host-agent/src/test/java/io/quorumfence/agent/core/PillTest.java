@@ -138,6 +138,23 @@ class PillTest {
     }
 
     @Test
+    void acknowledgesNothingOnAListThatItAskedForBeforeItsLastStop() {
+        latchedWith(execute(TOKEN));
+        step(new VmsStopped(true, List.of()));
+        long early = last(LocalCommand.ListVms.class).orElseThrow().question();
+        step(new VmsListed(List.of(new VmSeen(VM, "v", 1, 1, "running")), true, false, 0));
+        nowMs += 2_000;
+        step(new Ticked());
+
+        step(new VmsListed(List.of(), true, false, early));
+        step(new VmsStopped(true, List.of()));
+        assertThat(nextBeat().obeyed()).isEmpty();
+
+        listed(List.of(), true, false);
+        assertThat(nextBeat().obeyed()).contains(TOKEN);
+    }
+
+    @Test
     void acknowledgesNothingWhileARedeemedPermitWasNeverSeenRunning() {
         Permit redeemed = new Permit(
                 3, "r", VM, CLAIMER, SELF, LIFE, PermitStage.REDEEMED, Rung.HOST_SAYS, Optional.empty(), 1_000);
