@@ -59,7 +59,7 @@ record AgentView(
 
     /** Whether the agent has a recent sign of another host, also before it has read the record. */
     static boolean hears(StatusMessage status, String host) {
-        return status.peers().anyMatch(peer -> peer.host().value().equals(host) && isHeard(peer));
+        return status.peers().anyMatch(peer -> peer.host().value().equals(host) && isHeard(peer, false));
     }
 
     static AgentView of(StatusMessage status) {
@@ -119,15 +119,17 @@ record AgentView(
         return new Member(
                 host.value(),
                 standing,
-                peer.filter(AgentView::isHeard).isPresent() ? Life.LIVING : silent,
+                peer.filter(one -> isHeard(one, silent != Life.SILENT)).isPresent() ? Life.LIVING : silent,
                 peer.filter(StatusMessage.Peer::vmsComplete)
                         .map(one -> one.vms().size())
                         .orElse(UNKNOWN));
     }
 
-    private static boolean isHeard(StatusMessage.Peer peer) {
+    /** An agent that has just started takes a dead host's last beat for new, so only a datagram outweighs a proof. */
+    private static boolean isHeard(StatusMessage.Peer peer, boolean isProven) {
         long limitMs = Objects.requireNonNullElse(peer.suspectAfterMs(), 0L);
-        return Stream.of(peer.storageAgeMs(), peer.networkAgeMs()).anyMatch(ageMs -> ageMs != null && ageMs <= limitMs);
+        return Stream.of(isProven ? null : peer.storageAgeMs(), peer.networkAgeMs())
+                .anyMatch(ageMs -> ageMs != null && ageMs <= limitMs);
     }
 
     Optional<Member> member(String host) {
