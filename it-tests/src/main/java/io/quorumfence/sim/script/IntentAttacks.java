@@ -179,6 +179,13 @@ final class IntentAttacks {
     private void oldStart() {
         destroy();
         Command start = orphaned(Goal.START, cell.h(2).id);
+        cell.run(1_000);
+        if (cell.h(2).vms.isRunning(VM)) {
+            // In a few rolls, the order reaches h2 before the command is accepted.
+            intents.add(recovery.startCoordinator());
+            mustEnd(start, DONE, 30_000);
+            return;
+        }
         start();
         destroy();
         mustLeaveAlone(start, false);
