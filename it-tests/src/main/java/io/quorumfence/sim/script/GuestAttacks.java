@@ -13,7 +13,6 @@ import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimMove;
 import io.quorumfence.sim.world.SimPlanner;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** Guests panic and hang, or only seem to, and VMs start after others. Each host runs one VM at first. */
 final class GuestAttacks {
@@ -181,7 +180,11 @@ final class GuestAttacks {
 
     private static void timeout(RecoveryStage cell) {
         SimGuests guests = chain(cell, "20s");
-        IntStream.rangeClosed(1, 3).forEach(host -> cell.h(host).vms.crash(vmOf(host)));
+        // A VM cannot wait for one whose crash no agent has reported yet.
+        for (int host = 1; host <= 3; host++) {
+            cell.h(host).vms.crash(vmOf(host));
+            cell.run(100);
+        }
         cell.within(4_000, () -> cell.runs(VM), "the first VM does not run");
         guests.set(VM, Condition.AGENT_STOPPED);
         cell.within(32_000, () -> cell.runs(APP) && cell.runs(WEB), "the other VMs wait for ever");
