@@ -129,7 +129,7 @@ class ModularDaemonsTest {
                 virsh dumpxml %1$s | sed "s/type='file'/type='volume'/; s,file='/srv/vms/,pool='vms' volume='," |
                     virsh define /dev/stdin
                 virsh attach-interface %1$s network guests --model virtio --config
+                dd if=/shared/guest.bin of=/srv/vms/%1$s.raw conv=notrunc,fsync
                 virsh start %1$s""".formatted(vm));
-        host.bootCounter(vm);
     }
 }
