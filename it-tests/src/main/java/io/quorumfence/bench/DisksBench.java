@@ -2,6 +2,8 @@ package io.quorumfence.bench;
 
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.core.DiskFacts;
+import io.quorumfence.agent.host.HostVms;
+import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.vmdisk.DiskWatch;
 import io.quorumfence.agent.vmdisk.core.DiskAlert;
 import io.quorumfence.agent.vmdisk.core.DiskSettings;
@@ -79,17 +81,22 @@ final class DisksBench implements Callable<Integer> {
         cell.powerOnAll();
         cell.run(10_000);
         AgentState agent = Objects.requireNonNull(cell.host(0).agent.state());
-        DiskSight sight = new DiskSight(DiskFacts.of(agent, cell.host(0).nowNs()), (vm, host) -> true);
+        DiskSight sight = new DiskSight(
+                DiskFacts.of(agent, cell.host(0).nowNs()), (vm, host) -> true, vm -> false, Long.MAX_VALUE);
         CompletableFuture<List<DiskAlert>> raised = new CompletableFuture<>();
         String uri = "test://" + node(dir);
         try (WatchedGuests guests = new WatchedGuests(uri);
                 DiskWatch watch = new DiskWatch(
                         new DiskWatch.Spec(
-                                new DiskSettings(cell.host(0).config, Optional.of(StorageCare.LOST_AFTER)),
+                                new DiskSettings(cell.host(0).config, Optional.of(StorageCare.LOST_AFTER), false),
                                 uri,
                                 checkout.hostPrograms().resolve("qf-lane"),
                                 System::nanoTime,
-                                () -> sight),
+                                () -> sight,
+                                new Disks(Map.of(
+                                        "qf-lane", checkout.hostPrograms().resolve("qf-lane"))),
+                                new HostVms(uri),
+                                Map::of),
                         new DiskWatch.Outlets(
                                 alerts -> Stream.of(alerts)
                                         .filter(any -> !any.isEmpty())

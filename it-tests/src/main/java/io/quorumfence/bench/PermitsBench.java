@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorumfence.config.Profile;
+import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -65,7 +67,7 @@ final class PermitsBench implements Callable<Integer> {
                 LiveCell.on(LoopCell.boot(plan, Checkout.find(), System.err::println, block), new Timeline())) {
             cell.awaitJoined();
             cell.startFirst(Map.of("v1", "h1"));
-            try (Coordinator coordinator = Coordinator.start(config(cell, history))) {
+            try (Coordinator coordinator = Coordinator.start(config(cell, history), Optional.empty())) {
                 String url = "http://127.0.0.1:" + coordinator.port();
                 cell.ground().powerOff("h1");
                 LiveCell.await(() -> isProven(url), PROOF, "h1 was not proven gone within 90 s");
@@ -157,6 +159,10 @@ final class PermitsBench implements Callable<Integer> {
                 Duration.ofMinutes(2),
                 new CoordinatorConfig.Throttle(0, 0, Duration.ofMinutes(30)),
                 new CoordinatorConfig.Polling(Duration.ofSeconds(1), Duration.ofMillis(100)),
-                AgentLimits.standard());
+                AgentLimits.standard(),
+                new AccessConfig(null, null, null, Map.of(), AccessConfig.DEFAULT_REQUESTS_PER_SECOND),
+                Map.of(),
+                Map.of(),
+                Map.of());
     }
 }

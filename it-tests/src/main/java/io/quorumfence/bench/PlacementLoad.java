@@ -56,16 +56,20 @@ final class PlacementLoad implements IntSupplier {
                     .sum();
             RecoveryCalls.Feed feed = new RecoveryCalls.Feed(
                     RecoveryCalls.Cursor.START, new Catalog.Changes(entries, List.of(), List.of()));
-            RecoveryCalls.Survey survey =
-                    new RecoveryCalls.Survey(List.of(), List.of()).with(List.<RecoveryCalls.Obstacle>of());
+            RecoveryCalls.Survey survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null)
+                    .with(List.<RecoveryCalls.Obstacle>of());
             planner.reported(
                     host,
                     new RecoveryCalls.Report(
                             feed,
-                            new RecoveryCalls.Capacity("", usedMiB + freeMiB, freeMiB, List.of(), List.of(), survey)),
+                            new RecoveryCalls.Capacity("", usedMiB + freeMiB, freeMiB, List.of(), List.of(), survey),
+                            null,
+                            null,
+                            null,
+                            null),
                     0);
         });
-        facts = new CellFacts(states, List.of(), 0, Set.of(), 0);
+        facts = new CellFacts(states, List.of(), 0, Set.of(), 0, Set.of(), false, Set.of(), 0, false, false);
     }
 
     /** Plans the loss of the next host, and returns how many VMs would stay down. */

@@ -54,7 +54,7 @@ final class Proposer implements AutoCloseable {
             if (!(next() instanceof StorageObservation.LaneOpened opened)) {
                 throw new LabException("a lane did not open");
             }
-            register.blockHolds(opened.ballotRoom());
+            register.blocksHoldNow(opened.ballotRoom());
         }
     }
 

@@ -15,6 +15,7 @@ import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.wire.Layout;
+import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Option;
                 "Operations, bytes and time of one decision of the cell record; files and plain processes, no root.",
         mixinStandardHelpOptions = true)
 final class RecordBench implements Callable<Integer> {
-    static final MacKeys KEY = MacKeys.ofHex("5a".repeat(32));
+    static final MacKeys KEY = MacKeys.of(MacKey.ofHex("5a".repeat(32)));
     private static final int KIB = 1024;
 
     @Option(names = "--hosts", split = ",", defaultValue = "3,64,256", description = "Default ${DEFAULT-VALUE}")
@@ -125,7 +126,7 @@ final class RecordBench implements Callable<Integer> {
 
     static CellConfig config(int count, int storages, Path directory, int self, Profile profile) {
         List<Member> members = IntStream.range(100, 100 + count)
-                .mapToObj(i -> new Member(new HostId("kvm-" + i), Map.of(), Optional.empty()))
+                .mapToObj(i -> new Member(new HostId("kvm-" + i), Map.of(), Optional.empty(), false))
                 .toList();
         List<StorageSpec> specs = IntStream.rangeClosed(1, storages)
                 .mapToObj(i -> new StorageSpec(

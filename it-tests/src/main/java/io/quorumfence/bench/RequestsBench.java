@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
@@ -133,7 +134,8 @@ final class RequestsBench implements Callable<Integer> {
                 1,
                 1,
                 terms,
-                new VmList(List.of(), true));
+                new VmList(List.of(), true),
+                Optional.empty());
         MailEntry mail = new MailEntry(config.host(), other, 1, new FenceToken(1), MailStage.HOLD, 1);
         CellRecord record = CellRecord.first(config.cell(), config.hosts(), config.storageIds());
         return List.of(

@@ -131,7 +131,7 @@ final class ScaleCell implements AutoCloseable {
                     id -> new RequestObservation.OpinionAsked(id, from.id, c.suspect(), c.life()),
                     reply -> {
                         if (reply instanceof ReplyCommand.ReplyOpinion said) {
-                            send(from, new PeerObservation.OpinionGiven(c.peer(), c.work(), said.opinion()));
+                            send(from, new PeerObservation.OpinionGiven(c.peer(), c.work(), said.opinion(), false));
                         }
                     });
         } else if (command instanceof PeerCommand.AskPromise c) {

@@ -87,7 +87,7 @@ final class ScaleHost {
                 Long.valueOf(Files.readString(run.resolve("lane-s1.lock")).strip()));
         opening = List.of(
                 new LocalObservation.KeeperSeen(
-                        true, 0, config.deadlines().watchdog().toNanos(), true),
+                        true, 0, config.deadlines().watchdog().toNanos(), true, Optional.empty()),
                 listing(0),
                 opened);
     }
@@ -190,7 +190,7 @@ final class ScaleHost {
     private Observation listing(long question) {
         List<VmSeen> seen =
                 vms.stream().map(vm -> new VmSeen(vm, "vm", 1, 1, "running")).toList();
-        return new LocalObservation.VmsListed(seen, true, false, question);
+        return new LocalObservation.VmsListed(seen, true, true, false, false, question);
     }
 
     void powerOff() {

@@ -1,12 +1,16 @@
 package io.quorumfence.bench;
 
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.recovery.HealthSpec;
 import io.quorumfence.agent.recovery.HealthWatch;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.step.HostRecovery;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.LibvirtGuests;
+import io.quorumfence.agent.recovery.runner.RecoveryRunner;
 import io.quorumfence.agent.vmdisk.DiskTrouble;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -23,6 +27,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,7 +55,7 @@ final class WatchedGuests implements GuestAccess, AutoCloseable {
     private final Map<Thread, Long> cpuNs = new HashMap<>();
 
     WatchedGuests(String uri) {
-        libvirt = new LibvirtGuests(uri);
+        libvirt = new LibvirtGuests(uri, new HostVms(uri));
     }
 
     void start(int vms, DiskTrouble disks) {
@@ -62,8 +67,14 @@ final class WatchedGuests implements GuestAccess, AutoCloseable {
             VmEntry entry = VmEntry.first(new VmId(new UUID(1, i)), new VmEntry.Location(HOST, BOOT, i), profile);
             core.catalog().merge(Bundle.of(List.of(new Bundle.Vm(entry, new Definition("", "", false)))));
         }
-        HealthWatch.startAlone(
-                core, threads, this, new HealthSpec(List.of(), Duration.ZERO, disks::affects, disks::affectsHost));
+        RecoveryRunner runner =
+                new RecoveryRunner(new HostRecovery(core, ""), () -> new Scan.Cell(Optional.empty(), Set.of(), false));
+        HealthWatch.start(
+                runner,
+                threads,
+                Optional.of(this),
+                new HealthSpec(List.of(), Duration.ZERO, disks::affects, disks::affectsHost));
+        threads.execute(runner);
     }
 
     /** Of its threads. One that has ended counts as it was last seen. */

@@ -43,7 +43,7 @@ class LayersLawTest {
 
     /** The planner's top layer. Released names put it in one package with the values that all layers use. */
     private static final DescribedPredicate<HasName> PLANNER_ENTRIES =
-            nameMatching(PLANNER + "\\.(Planner|Precedence|RecoveryAlerts|Stops|VmRequests?)(\\$.*)?");
+            nameMatching(PLANNER + "\\.(Planner|Precedence|RecoveryAlerts|Stops)(\\$.*)?");
 
     @Test
     void thePlannersPackagesImportOnlyEarlierOnes() {

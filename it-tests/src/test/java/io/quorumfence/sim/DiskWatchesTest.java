@@ -228,7 +228,7 @@ class DiskWatchesTest {
 
         Node(CellConfig config) {
             id = config.host();
-            core = new DiskCore(new DiskSettings(config, Optional.of(Duration.ofSeconds(30))));
+            core = new DiskCore(new DiskSettings(config, Optional.of(Duration.ofSeconds(30)), false));
         }
 
         void loses(int count, int disksEach) {

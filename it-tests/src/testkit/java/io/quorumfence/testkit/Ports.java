@@ -3,6 +3,7 @@ package io.quorumfence.testkit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -60,6 +61,21 @@ public final class Ports {
             return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Waits until a server of the test accepts connections. */
+    public static void awaitListener(String address, int port) throws IOException, InterruptedException {
+        for (int left = 6_000; ; left--) {
+            try {
+                new Socket(address, port).close();
+                return;
+            } catch (ConnectException refused) {
+                if (left == 0) {
+                    throw refused;
+                }
+                Thread.sleep(10);
+            }
         }
     }
 }

@@ -80,27 +80,6 @@ public record CellConfig(
         return with(deadlines, action, watchdog, rejoin, reaction, hook, other);
     }
 
-    /** The same cell on other storages. */
-    public CellConfig on(List<StorageSpec> others) {
-        return new CellConfig(
-                cell,
-                host,
-                members,
-                planes,
-                others,
-                deadlines,
-                rhoPpm,
-                flight,
-                action,
-                watchdog,
-                stormLimit,
-                stormWindow,
-                rejoin,
-                reaction,
-                hook,
-                ladder);
-    }
-
     /** The same cell under other terms of its host. */
     public CellConfig under(Deadlines others, SelfFenceAction other, WatchdogKind kind) {
         return with(others, other, kind, rejoin, reaction, hook, ladder);

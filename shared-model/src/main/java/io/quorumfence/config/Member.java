@@ -14,9 +14,4 @@ public record Member(HostId host, Map<PlaneId, String> addresses, Optional<SshTa
     public Member {
         addresses = Map.copyOf(addresses);
     }
-
-    /** A host that belongs to the cell, or soon will. */
-    public Member(HostId host, Map<PlaneId, String> addresses, Optional<SshTarget> ssh) {
-        this(host, addresses, ssh, false);
-    }
 }

@@ -12,9 +12,6 @@ public sealed interface RemoteStorage {
     /** Tells one cluster from another. */
     String cluster();
 
-    /** The longest wait for one request. */
-    Duration timeout();
-
     /**
      * One object in a Ceph pool.
      *

@@ -29,20 +29,6 @@ public record Beat(
         }
     }
 
-    /** A beat that acknowledges no claim. */
-    public Beat(
-            HostId host,
-            Incarnation incarnation,
-            HostPhase phase,
-            long sequence,
-            long recordVersion,
-            int membership,
-            long epoch,
-            Terms terms,
-            VmList vms) {
-        this(host, incarnation, phase, sequence, recordVersion, membership, epoch, terms, vms, Optional.empty());
-    }
-
     /** Whether this beat is newer than the other; a lower one is never a change (rule 2). */
     public boolean isNewerThan(Beat other) {
         int byLife = incarnation.compareTo(other.incarnation);

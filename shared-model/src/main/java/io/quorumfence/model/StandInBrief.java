@@ -33,21 +33,6 @@ public record StandInBrief(
         barred = List.copyOf(barred);
     }
 
-    public StandInBrief(
-            Incarnation life,
-            int membership,
-            long epoch,
-            List<HostId> members,
-            Set<HostId> gone,
-            Terms terms,
-            long leaseNs,
-            long actNs,
-            long patienceNs,
-            boolean acknowledges,
-            List<Promise> barred) {
-        this(life, membership, epoch, members, gone, terms, leaseNs, actNs, patienceNs, acknowledges, barred, false);
-    }
-
     /** Whether that host's acknowledgement counts towards a majority. */
     public boolean counts(HostId host) {
         return members.contains(host) && !gone.contains(host);

@@ -13,9 +13,6 @@ import java.util.Optional;
  * @param ceph present if it writes shared storage only through librbd
  */
 public record VmTraits(List<String> disks, DeclaredClass declared, boolean isCached, Optional<CephRoutes> ceph) {
-    public VmTraits(List<String> disks, DeclaredClass declared, boolean isCached) {
-        this(disks, declared, isCached, Optional.empty());
-    }
 
     public VmTraits {
         disks = List.copyOf(disks);

@@ -26,16 +26,6 @@ public final class SshCommand {
 
     private SshCommand() {}
 
-    /** The words of a process that runs the command there. It accepts the cell's host keys beside the known ones. */
-    public static List<String> of(String login, int connectSeconds, String command) {
-        return of(KNOWN_HOSTS, login, connectSeconds, command);
-    }
-
-    /** The same with another file of host keys. */
-    public static List<String> of(String knownHosts, String login, int connectSeconds, String command) {
-        return at("", knownHosts, login, connectSeconds, command);
-    }
-
     /** The same through another address of that host, which must show the host key that the login's name has. */
     public static List<String> at(String address, String knownHosts, String login, int connectSeconds, String command) {
         return List.of("sh", "-c", SCRIPT, "ssh", knownHosts, String.valueOf(connectSeconds), login, command, address);

@@ -13,9 +13,6 @@ import java.util.Optional;
  * @param ca the authorities of the server's certificate; empty for those that Java trusts
  */
 public record Receiver(String name, Severity least, Target target, Optional<Path> ca, Options options) {
-    public Receiver(String name, Severity least, Target target, Optional<Path> ca) {
-        this(name, least, target, ca, new Options(Optional.empty(), Optional.empty(), false));
-    }
 
     /**
      * Settings that few sites need.

@@ -24,10 +24,6 @@ public record BlockRoom(ToIntFunction<BallotBlock> bytesOf, int bytes) {
         return new BlockRoom(bytesOf, Integer.MAX_VALUE);
     }
 
-    BlockRoom atMost(int limit) {
-        return limit < bytes ? new BlockRoom(bytesOf, limit) : this;
-    }
-
     /**
      * Permits are granted only while a successor fits beside the record, for a proof must always find room. Joins,
      * claims, proofs and the ends of permits may use all the room there is. A claim that a host takes for itself, or

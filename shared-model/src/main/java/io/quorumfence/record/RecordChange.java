@@ -221,9 +221,6 @@ public sealed interface RecordChange {
 
     /** A host that is shut down says that this life has ended: it has latched, and has no VM (decision 0202). */
     record SayEnded(HostId host, Incarnation life, Optional<Long> cellOrder) implements RecordChange {
-        public SayEnded(HostId host, Incarnation life) {
-            this(host, life, Optional.empty());
-        }
 
         @Override
         public ChangeResult applyTo(CellRecord record) {

@@ -75,14 +75,6 @@ public final class Register {
         }
     }
 
-    /**
-     * A storage has blocks of this room. The smallest that was ever heard of counts: what does not fit there would be
-     * on fewer storages than the cell has.
-     */
-    public void blockHolds(int bytes) {
-        proposer.room = proposer.room.atMost(bytes);
-    }
-
     /** Replaces the room, also by a larger one: the caller keeps track of the smallest storage. */
     public void blocksHoldNow(int bytes) {
         proposer.room = new BlockRoom(proposer.room.bytesOf(), bytes);
@@ -122,11 +114,6 @@ public final class Register {
      */
     public void heardOf(long version) {
         proposer.heardOf(version);
-    }
-
-    /** Whether no request waits. */
-    public boolean isIdle() {
-        return proposer.requests.isEmpty();
     }
 
     /** Storages that showed an own block older than it was written: they never count again in this life (rule 5). */

@@ -35,10 +35,6 @@ final class BeatCodec implements PayloadCodec<BeatCodec.Marked> {
     /** A beat with the marks at the end of its VM list. */
     record Marked(Beat beat, BeatMarks marks) {}
 
-    BeatCodec() {
-        this(VMS_MAX, Layout.BLOCK);
-    }
-
     BeatCodec(int most, int blockBytes) {
         this.most = most;
         payloadRoom = blockBytes - BlockFrame.OVERHEAD;

@@ -78,11 +78,6 @@ public final class BlockAudit {
         return faults;
     }
 
-    /** The ballot blocks of the first hosts, as one range. */
-    public List<Fault> ballots(ByteBuffer range) {
-        return ballots(range, new Ballots(blocks).openAll(range, any -> Optional.empty()));
-    }
-
     /** The same, with what {@link Ballots#openAll} made of them. */
     public List<Fault> ballots(ByteBuffer range, List<Entry<BallotBlock>> entries) {
         List<Fault> faults = new ArrayList<>();

@@ -42,15 +42,11 @@ final class Codes<E extends Enum<E>> {
             new Codes<>(Ack.Kind.ACKNOWLEDGED, Ack.Kind.FENCED, Ack.Kind.ABSTAINED, Ack.Kind.FROZEN);
     static final Codes<Opinion> OPINION = new Codes<>(Opinion.SEEN, Opinion.SILENT, Opinion.UNFIT);
 
-    private final List<E> constants;
+    final List<E> constants;
 
     @SafeVarargs
     private Codes(E... constants) {
         this.constants = List.of(constants);
-    }
-
-    List<E> constants() {
-        return constants;
     }
 
     void write(Payload.Writer to, E value) {

@@ -35,15 +35,6 @@ public record MacKeys(MacKey writing, List<MacKey> accepted) {
         return new MacKeys(only, List.of());
     }
 
-    /**
-     * The one key of a cell that is not changing it.
-     *
-     * @throws IllegalArgumentException in one line that does not quote the text
-     */
-    public static MacKeys ofHex(String line) {
-        return of(MacKey.ofHex(line));
-    }
-
     /** Whether what was sealed with that key is accepted. */
     public boolean knows(MacKey key) {
         return all().anyMatch(mine -> mine.id() == key.id());

@@ -45,20 +45,10 @@ public final class StorageBlocks {
         return layout;
     }
 
-    /** One copy of a host's beat; a list of too many VMs is cut and says so. */
-    public BlockWrite sealBeat(int host, int copy, long writeSequence, Beat beat) {
-        return sealBeat(host, copy, writeSequence, beat, BeatMarks.NONE);
-    }
-
     /** The same with as many marks as the VMs leave room for. */
     public BlockWrite sealBeat(int host, int copy, long writeSequence, Beat beat, BeatMarks marks) {
         byte[] payload = bytes(beats, new BeatCodec.Marked(beat, marks));
         return seal(BlockKind.BEAT, layout.beat(host), copy, writeSequence, payload);
-    }
-
-    /** The same from the host's own agent, which also says what formats it speaks. */
-    public BlockWrite sealOwnBeat(int host, int copy, long writeSequence, Beat beat) {
-        return sealOwnBeat(host, copy, writeSequence, beat, BeatMarks.NONE);
     }
 
     /** The same with as many marks as the VMs leave room for. */
@@ -97,19 +87,6 @@ public final class StorageBlocks {
         return bytes(BALLOTS, block).length;
     }
 
-    /**
-     * A ballot block that needs no checkpoint; {@link Ballots#pack} takes any.
-     *
-     * @throws CeilingException when the two records do not fit; the message names both sizes and what to do
-     */
-    public BlockWrite sealBallot(int host, int copy, long writeSequence, BallotBlock block) {
-        PackedBallot packed = new Ballots(this).pack(block);
-        if (packed.checkpoint().isPresent()) {
-            throw new CeilingException("cell record version " + block.decided().version() + " needs a checkpoint");
-        }
-        return sealBallot(host, copy, writeSequence, packed);
-    }
-
     public BlockWrite sealBallot(int host, int copy, long writeSequence, PackedBallot block) {
         return seal(BlockKind.BALLOT, layout.ballot(host), copy, writeSequence, block.payload());
     }
@@ -137,13 +114,6 @@ public final class StorageBlocks {
     public BlockWrite sealMailAgain(int suspect, int claimer, int copy, long writeSequence, Slot<MailEntry> mail) {
         byte[] payload = mail.value().map(entry -> bytes(MAILS, entry)).orElse(new byte[0]);
         return seal(BlockKind.MAIL, layout.mail(suspect, claimer), copy, writeSequence, payload);
-    }
-
-    /** The same ballot block, or the same nothing, once more. */
-    public BlockWrite sealBallotAgain(int host, int copy, long writeSequence, Slot<BallotBlock> block) {
-        return block.value()
-                .map(known -> sealBallot(host, copy, writeSequence, known))
-                .orElseGet(() -> seal(BlockKind.BALLOT, layout.ballot(host), copy, writeSequence, new byte[0]));
     }
 
     /** A valid block that says "nothing was ever written here". */

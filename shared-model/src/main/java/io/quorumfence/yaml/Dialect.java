@@ -9,7 +9,6 @@ import java.util.Map;
  * @param emptyIsDefault whether a single value that is left empty means its default, or is refused
  */
 public record Dialect(Map<String, String> retired, boolean emptyIsDefault) {
-    public static final Dialect STRICT = new Dialect(Map.of(), false);
 
     public Dialect {
         retired = Map.copyOf(retired);

@@ -4,20 +4,7 @@ package io.quorumfence.yaml;
 public final class YamlSyntaxException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    private final int line;
-    private final String problem;
-
     YamlSyntaxException(int line, String problem) {
         super("is not YAML: " + problem + " (line " + line + ")");
-        this.line = line;
-        this.problem = problem;
-    }
-
-    public int line() {
-        return line;
-    }
-
-    public String problem() {
-        return problem;
     }
 }

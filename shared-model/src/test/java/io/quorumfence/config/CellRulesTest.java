@@ -39,7 +39,7 @@ class CellRulesTest {
         StorageSpec twin = new StorageSpec(
                 new StorageId("s2"), storage(1).path(), storage(1).mount());
         assertRefused(cell(List.of(member(1)), List.of(storage(1), twin))).hasMessageContaining("storages[1].path: ");
-        Member sameAddress = new Member(new HostId("h2"), member(1).addresses(), Optional.empty());
+        Member sameAddress = new Member(new HostId("h2"), member(1).addresses(), Optional.empty(), false);
         assertRefused(cell(List.of(member(1), sameAddress), List.of(storage(1))))
                 .hasMessageContaining("members[1].addresses.management: '10.77.1.1' is the same as members[0]");
     }
@@ -54,13 +54,14 @@ class CellRulesTest {
 
     @Test
     void refusesAMemberThatIsNotOnEveryPlane() {
-        Member half = new Member(new HostId("h1"), Map.of(Configs.MANAGEMENT, "10.0.0.1"), Optional.empty());
+        Member half = new Member(new HostId("h1"), Map.of(Configs.MANAGEMENT, "10.0.0.1"), Optional.empty(), false);
         assertRefused(cell(List.of(half), List.of(storage(1))))
                 .hasMessageContaining("members[0].addresses.storage: is missing");
         Member more = new Member(
                 new HostId("h1"),
                 Map.of(Configs.MANAGEMENT, "10.0.0.1", Configs.STORAGE, "10.0.1.1", new PlaneId("x"), "10.0.2.1"),
-                Optional.empty());
+                Optional.empty(),
+                false);
         assertRefused(cell(List.of(more), List.of(storage(1))))
                 .hasMessageContaining("members[0].addresses: plane [x] is not among planes");
     }
@@ -68,7 +69,10 @@ class CellRulesTest {
     @Test
     void refusesAnAddressThatIsNone() {
         Member odd = new Member(
-                new HostId("h1"), Map.of(Configs.MANAGEMENT, "10.0.0.1/24", Configs.STORAGE, "::1"), Optional.empty());
+                new HostId("h1"),
+                Map.of(Configs.MANAGEMENT, "10.0.0.1/24", Configs.STORAGE, "::1"),
+                Optional.empty(),
+                false);
         assertRefused(cell(List.of(odd), List.of(storage(1))))
                 .hasMessage("members[0].addresses.management: '10.0.0.1/24' is not an IP address or host name");
     }
@@ -100,7 +104,10 @@ class CellRulesTest {
 
     private static Member onLoopback(String management, String storage) {
         return new Member(
-                new HostId("h1"), Map.of(Configs.MANAGEMENT, management, Configs.STORAGE, storage), Optional.empty());
+                new HostId("h1"),
+                Map.of(Configs.MANAGEMENT, management, Configs.STORAGE, storage),
+                Optional.empty(),
+                false);
     }
 
     @Test
@@ -154,7 +161,8 @@ class CellRulesTest {
 
     private static CellConfig withSsh(SshTarget target) {
         Member like = member(1);
-        return cell(List.of(new Member(like.host(), like.addresses(), Optional.of(target))), List.of(storage(1)));
+        return cell(
+                List.of(new Member(like.host(), like.addresses(), Optional.of(target), false)), List.of(storage(1)));
     }
 
     @Test

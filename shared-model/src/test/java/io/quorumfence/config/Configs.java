@@ -22,7 +22,8 @@ final class Configs {
         return new Member(
                 new HostId("h" + number),
                 Map.of(MANAGEMENT, "10.77.1." + number, STORAGE, "10.77.2." + number),
-                Optional.of(new SshTarget(List.of("10.77.1." + number), 22, "root", "ssh-ed25519 AAAA")));
+                Optional.of(new SshTarget(List.of("10.77.1." + number), 22, "root", "ssh-ed25519 AAAA")),
+                false);
     }
 
     static StorageSpec storage(int number) {

@@ -3,6 +3,7 @@ package io.quorumfence.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,8 @@ class BeatNotesTest {
                 1,
                 1,
                 terms,
-                VmList.UNKNOWN));
+                VmList.UNKNOWN,
+                Optional.empty()));
     }
 
     @Test

@@ -9,7 +9,9 @@ import io.quorumfence.model.Rung;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.Layout;
+import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StorageBlocks;
 import io.quorumfence.wire.StorageHeader;
@@ -82,9 +84,9 @@ class BlockCeilingTest {
             Layout layout = new Layout(cell.members().size(), ballotBlock);
             register = new Register(
                     cell.members().get(0), cell.members(), List.of(ONE), BlockRoom.unknown(StorageBlocks::bytesOf));
-            register.blockHolds(layout.ballotRoom());
+            register.blocksHoldNow(layout.ballotRoom());
             blocks = new StorageBlocks(
-                    MacKeys.ofHex("5a".repeat(32)),
+                    MacKeys.of(MacKey.ofHex("5a".repeat(32))),
                     new StorageHeader(cell.cell(), ONE, 1, 1, layout, Instant.ofEpochMilli(1), 1, true));
             mine = BallotBlock.of(cell);
         }
@@ -92,10 +94,10 @@ class BlockCeilingTest {
         void settle() {
             Map<HostId, Slot<BallotBlock>> all = new HashMap<>();
             cell.members().forEach(host -> all.put(host, Slot.of(BallotBlock.of(cell))));
-            while (!register.isIdle()) {
+            while (register.want(ONE).isPresent()) {
                 RegisterWant want = register.want(ONE).orElseThrow();
                 if (want instanceof RegisterWant.Round round) {
-                    blocks.sealBallot(0, 0, 1, round.block());
+                    blocks.sealBallot(0, 0, 1, new Ballots(blocks).pack(round.block()));
                     mine = round.block();
                 }
                 all.put(cell.members().get(0), Slot.of(mine));
@@ -140,9 +142,9 @@ class BlockCeilingTest {
     }
 
     @Test
-    void theSmallestStorageThatWasOpenedCounts() {
+    void aSmallerRoomCountsAtOnce() {
         Bench bench = new Bench(cell(3), Layout.BALLOT_BLOCK_DEFAULT);
-        bench.register.blockHolds(new Layout(3, SMALL).ballotRoom());
+        bench.register.blocksHoldNow(new Layout(3, SMALL).ballotRoom());
         for (int i = 0; i < 300; i++) {
             bench.register.submit(i, grant(bench.cell, i), 0);
         }

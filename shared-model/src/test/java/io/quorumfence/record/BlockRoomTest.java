@@ -42,7 +42,7 @@ class BlockRoomTest {
     }
 
     private List<RegisterOutcome> settle() {
-        while (!register.isIdle()) {
+        while (register.want(ONE).isPresent()) {
             RegisterWant want = register.want(ONE).orElseThrow();
             mine = want instanceof RegisterWant.Round round ? round.block() : mine;
             assertThat(bytes(mine)).isLessThanOrEqualTo(20 * ENTRY);

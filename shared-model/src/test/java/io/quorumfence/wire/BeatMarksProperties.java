@@ -108,7 +108,8 @@ class BeatMarksProperties {
             @ForAll long seed, @ForAll @IntRange(max = 200) int vms, @ForAll @IntRange(min = 1, max = 20) int count) {
         Beat beat = new Samples(seed).beat(H1, vms);
         BeatMarks marks = marks(seed, count);
-        Beat read = readAsReleased(StorageBlocks.bytes(new BeatCodec(), new BeatCodec.Marked(beat, marks)));
+        Beat read = readAsReleased(
+                StorageBlocks.bytes(new BeatCodec(BeatCodec.VMS_MAX, Layout.BLOCK), new BeatCodec.Marked(beat, marks)));
         assertThat(read).usingRecursiveComparison().ignoringFields("vms.vms").isEqualTo(beat);
         assertThat(read.vms().vms()).containsAll(beat.vms().vms());
         assertThat(marks.newest()).noneMatch(mark -> read.vms().names(mark.vm()));
@@ -117,7 +118,8 @@ class BeatMarksProperties {
     @Property(tries = 100, seed = "32")
     void withoutMarksThePayloadIsThatOfAReleasedWriter(@ForAll long seed, @ForAll @IntRange(max = 200) int vms) {
         Beat beat = new Samples(seed).beat(H1, vms);
-        assertThat(StorageBlocks.bytes(new BeatCodec(), new BeatCodec.Marked(beat, BeatMarks.NONE)))
+        assertThat(StorageBlocks.bytes(
+                        new BeatCodec(BeatCodec.VMS_MAX, Layout.BLOCK), new BeatCodec.Marked(beat, BeatMarks.NONE)))
                 .isEqualTo(writeAsReleased(beat, List.of()));
     }
 
@@ -130,7 +132,8 @@ class BeatMarksProperties {
                 List.of(NIL, NIL, new UUID(1, 7), any),
                 List.of(NIL, NIL, new UUID(2, 7), any, any))) {
             Payload.Reader from = new Payload.Reader(ByteBuffer.wrap(writeAsReleased(beat, tail)));
-            assertThat(new BeatCodec().read(from)).isEqualTo(new BeatCodec.Marked(beat, BeatMarks.NONE));
+            assertThat(new BeatCodec(BeatCodec.VMS_MAX, Layout.BLOCK).read(from))
+                    .isEqualTo(new BeatCodec.Marked(beat, BeatMarks.NONE));
             from.end();
         }
     }

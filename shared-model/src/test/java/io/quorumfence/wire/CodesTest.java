@@ -17,14 +17,14 @@ class CodesTest {
 
     @Test
     void everyConstantHasItsCode() {
-        assertThat(Codes.PHASE.constants()).containsExactlyInAnyOrder(HostPhase.values());
-        assertThat(Codes.MAIL_STAGE.constants()).containsExactlyInAnyOrder(MailStage.values());
-        assertThat(Codes.CLAIM_STAGE.constants()).containsExactlyInAnyOrder(ClaimStage.values());
-        assertThat(Codes.PERMIT_STAGE.constants()).containsExactlyInAnyOrder(PermitStage.values());
-        assertThat(Codes.PROOF_LEVEL.constants()).containsExactlyInAnyOrder(ProofLevel.values());
-        assertThat(Codes.RUNG.constants()).containsExactlyInAnyOrder(Rung.values());
-        assertThat(Codes.ACTION.constants()).containsExactlyInAnyOrder(SelfFenceAction.values());
-        assertThat(Codes.WATCHDOG.constants()).containsExactlyInAnyOrder(WatchdogKind.values());
-        assertThat(Codes.ACK.constants()).containsExactlyInAnyOrder(Ack.Kind.values());
+        assertThat(Codes.PHASE.constants).containsExactlyInAnyOrder(HostPhase.values());
+        assertThat(Codes.MAIL_STAGE.constants).containsExactlyInAnyOrder(MailStage.values());
+        assertThat(Codes.CLAIM_STAGE.constants).containsExactlyInAnyOrder(ClaimStage.values());
+        assertThat(Codes.PERMIT_STAGE.constants).containsExactlyInAnyOrder(PermitStage.values());
+        assertThat(Codes.PROOF_LEVEL.constants).containsExactlyInAnyOrder(ProofLevel.values());
+        assertThat(Codes.RUNG.constants).containsExactlyInAnyOrder(Rung.values());
+        assertThat(Codes.ACTION.constants).containsExactlyInAnyOrder(SelfFenceAction.values());
+        assertThat(Codes.WATCHDOG.constants).containsExactlyInAnyOrder(WatchdogKind.values());
+        assertThat(Codes.ACK.constants).containsExactlyInAnyOrder(Ack.Kind.values());
     }
 }

@@ -55,7 +55,7 @@ class FormatPageTest {
         for (var field : Codes.class.getDeclaredFields()) {
             if (Modifier.isStatic(field.getModifiers()) && field.get(null) instanceof Codes<?> table) {
                 String name = field.getName().toLowerCase(Locale.ROOT).replace('_', ' ');
-                codes.put(name, table.constants().stream().map(Enum::name).toList());
+                codes.put(name, table.constants.stream().map(Enum::name).toList());
             }
         }
         assertThat(page.codes).isEqualTo(codes);
@@ -70,7 +70,8 @@ class FormatPageTest {
             agree("ballot", new BallotCodec(), samples.ballot(decided));
             agree("ballot", new BallotCodec(), samples.ballot(otherForm(decided, samples)));
             Beat beat = samples.beat(A, samples.below(BeatCodec.VMS_MAX));
-            byte[] payload = StorageBlocks.bytes(new BeatCodec(), new BeatCodec.Marked(beat, BeatMarks.NONE));
+            byte[] payload = StorageBlocks.bytes(
+                    new BeatCodec(BeatCodec.VMS_MAX, Layout.BLOCK), new BeatCodec.Marked(beat, BeatMarks.NONE));
             assertThat(new PageReader(page, payload).read("beat")).isEqualTo(Plain.of(beat));
             agree("mail", new MailCodec(), samples.mail(A, B));
             agreeOnDatagram("request", samples.request(), seed);
@@ -163,8 +164,9 @@ class FormatPageTest {
 
     @Test
     void theExampleIsABlockThatTheCodeReadsAndWrites() {
-        StorageBlocks blocks = new StorageBlocks(MacKeys.ofHex("a".repeat(64)), Samples.header());
-        byte[] block = blocks.sealBallot(0, 0, 1025, example()).bytes();
+        StorageBlocks blocks = new StorageBlocks(MacKeys.of(MacKey.ofHex("a".repeat(64))), Samples.header());
+        byte[] block = blocks.sealBallot(0, 0, 1025, new Ballots(blocks).pack(example()))
+                .bytes();
         assertThat(page.example()).isEqualTo(rows(block));
 
         String hex = String.join(

@@ -6,6 +6,7 @@ import io.quorumfence.model.Beat;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.Slot;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import java.nio.ByteBuffer;
 import net.jqwik.api.Example;
@@ -39,8 +40,8 @@ class StorageBlockProperties {
         Samples samples = new Samples(seed);
         BallotBlock block = samples.ballot(samples.record(1 + samples.below(6), samples.below(4), samples.below(12)));
         ByteBuffer pair = pair(
-                blocks.sealBallot(2, 0, 5, block).bytes(),
-                blocks.sealBallot(2, 1, 5, block).bytes());
+                blocks.sealBallot(2, 0, 5, new Ballots(blocks).pack(block)).bytes(),
+                blocks.sealBallot(2, 1, 5, new Ballots(blocks).pack(block)).bytes());
         assertThat(blocks.openBallot(2, pair).slot()).isEqualTo(Slot.of(block));
     }
 
@@ -48,7 +49,7 @@ class StorageBlockProperties {
     @Property(tries = 2000)
     void everyFlippedBitIsNoticed(@ForAll long seed, @ForAll @IntRange(max = 4096 * 8 - 1) int bit) {
         Beat beat = new Samples(seed).beat(Samples.host(0), 3);
-        byte[] block = blocks.sealBeat(0, 0, 5, beat).bytes();
+        byte[] block = blocks.sealBeat(0, 0, 5, beat, BeatMarks.NONE).bytes();
         block[bit / 8] ^= (byte) (1 << (bit % 8));
         Entry<Beat> entry = blocks.openBeat(0, Samples.host(0), pair(block, new byte[Layout.BLOCK]));
         assertThat(entry.slot()).isEqualTo(Slot.unreadable());
@@ -71,7 +72,8 @@ class StorageBlockProperties {
     void everyFlippedBitOfABallotIsNoticed(@ForAll long seed, @ForAll @IntRange(max = Integer.MAX_VALUE) int drawn) {
         Samples samples = new Samples(seed);
         BallotBlock ballot = samples.ballot(samples.record(1 + samples.below(6), samples.below(4), samples.below(12)));
-        byte[] block = blocks.sealBallot(2, 0, 5, ballot).bytes();
+        byte[] block =
+                blocks.sealBallot(2, 0, 5, new Ballots(blocks).pack(ballot)).bytes();
         flip(block, drawn % (block.length * 8));
         Slot<BallotBlock> slot =
                 blocks.openBallot(2, pair(block, new byte[block.length])).slot();
@@ -101,12 +103,12 @@ class StorageBlockProperties {
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 7) int sectors) {
         Samples samples = new Samples(seed);
         Beat older = samples.beat(Samples.host(0), 150);
-        byte[] overwritten =
-                blocks.sealBeat(0, 1, 4, samples.beat(Samples.host(0), 200)).bytes();
-        byte[] newer =
-                blocks.sealBeat(0, 1, 6, samples.beat(Samples.host(0), 200)).bytes();
+        byte[] overwritten = blocks.sealBeat(0, 1, 4, samples.beat(Samples.host(0), 200), BeatMarks.NONE)
+                .bytes();
+        byte[] newer = blocks.sealBeat(0, 1, 6, samples.beat(Samples.host(0), 200), BeatMarks.NONE)
+                .bytes();
         System.arraycopy(newer, 0, overwritten, 0, sectors * 512);
-        ByteBuffer pair = pair(blocks.sealBeat(0, 0, 5, older).bytes(), overwritten);
+        ByteBuffer pair = pair(blocks.sealBeat(0, 0, 5, older, BeatMarks.NONE).bytes(), overwritten);
         // A tear in the padding changes nothing that was not equal before.
         boolean whole = java.util.Arrays.equals(newer, overwritten);
         Slot<Beat> slot = blocks.openBeat(0, Samples.host(0), pair).slot();
@@ -117,7 +119,8 @@ class StorageBlockProperties {
     void aBlockCopiedToAnyOtherPlaceIsUnknown(
             @ForAll long seed, @ForAll @IntRange(max = 7) int from, @ForAll @IntRange(max = 7) int to) {
         Beat beat = new Samples(seed).beat(Samples.host(to / 2), 1);
-        byte[] block = blocks.sealBeat(from / 2, from % 2, 5, beat).bytes();
+        byte[] block =
+                blocks.sealBeat(from / 2, from % 2, 5, beat, BeatMarks.NONE).bytes();
         byte[] blank = new byte[Layout.BLOCK];
         ByteBuffer pair = to % 2 == 0 ? pair(block, blank) : pair(blank, block);
         Entry<Beat> entry = blocks.openBeat(to / 2, Samples.host(to / 2), pair);
@@ -127,7 +130,7 @@ class StorageBlockProperties {
     private Entry<Beat> readBack(int host, Beat beat) {
         ByteBuffer pair = pair(
                 blocks.sealEmptyBeat(host, 0).bytes(),
-                blocks.sealBeat(host, 1, 3, beat).bytes());
+                blocks.sealBeat(host, 1, 3, beat, BeatMarks.NONE).bytes());
         return blocks.openBeat(host, Samples.host(host), pair);
     }
 

@@ -10,6 +10,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
 import java.nio.ByteBuffer;
@@ -78,15 +79,16 @@ class StorageBlocksTest {
 
     private String detailOf(StorageHeader other) {
         byte[] strange = new StorageBlocks(Samples.KEY, other)
-                .sealBeat(0, 1, 5, samples.beat(H1, 1))
+                .sealBeat(0, 1, 5, samples.beat(H1, 1), BeatMarks.NONE)
                 .bytes();
         return open(blank, strange).detail();
     }
 
     @Test
     void aBlockUnderAnotherKeyIsUnknown() {
-        StorageBlocks other = new StorageBlocks(MacKeys.ofHex("cd".repeat(32)), Samples.header());
-        byte[] strange = other.sealBeat(0, 1, 5, samples.beat(H1, 1)).bytes();
+        StorageBlocks other = new StorageBlocks(MacKeys.of(MacKey.ofHex("cd".repeat(32))), Samples.header());
+        byte[] strange =
+                other.sealBeat(0, 1, 5, samples.beat(H1, 1), BeatMarks.NONE).bytes();
         assertThat(open(blank, strange).detail()).contains("another MAC key");
     }
 
@@ -108,14 +110,15 @@ class StorageBlocksTest {
     void theLongestBeatFitsItsBlock() {
         HostId longest = new HostId("h".repeat(63));
         Beat beat = samples.beat(longest, 200);
-        ByteBuffer pair = pair(blocks.sealBeat(0, 0, Long.MAX_VALUE, beat).bytes(), blank);
+        ByteBuffer pair =
+                pair(blocks.sealBeat(0, 0, Long.MAX_VALUE, beat, BeatMarks.NONE).bytes(), blank);
         assertThat(blocks.openBeat(0, longest, pair).slot()).isEqualTo(Slot.of(beat));
     }
 
     @Test
     void aRecordAboveTheCeilingIsRefusedInOneLine() {
         BallotBlock block = BallotBlock.of(samples.record(4, 0, 200));
-        assertThatThrownBy(() -> blocks.sealBallot(0, 0, 1, block))
+        assertThatThrownBy(() -> blocks.sealBallot(0, 0, 1, new Ballots(blocks).pack(block)))
                 .isInstanceOf(CeilingException.class)
                 .hasMessageMatching("cell record version \\d+ needs \\d+ bytes with its predecessor, a ballot block of"
                         + " storage s1 holds 8120: end permits, or initialise the cell with larger ballot blocks");
@@ -124,7 +127,8 @@ class StorageBlocksTest {
     @Test
     void aBallotOfAnotherCellIsUnknown() {
         CellRecord strange = CellRecord.first(new CellId("other"), List.of(H1), List.of(Samples.S1));
-        byte[] block = blocks.sealBallot(0, 0, 1, BallotBlock.of(strange)).bytes();
+        byte[] block = blocks.sealBallot(0, 0, 1, new Ballots(blocks).pack(BallotBlock.of(strange)))
+                .bytes();
         assertThat(blocks.openBallot(0, pair(block, new byte[block.length])).slot())
                 .isEqualTo(Slot.unreadable());
     }
@@ -155,7 +159,7 @@ class StorageBlocksTest {
     }
 
     private byte[] seal(int copy, long writeSequence, Beat beat) {
-        return blocks.sealBeat(0, copy, writeSequence, beat).bytes();
+        return blocks.sealBeat(0, copy, writeSequence, beat, BeatMarks.NONE).bytes();
     }
 
     private Entry<Beat> open(byte[] first, byte[] second) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class YamlSectionTest {
     private static <T> T read(String text, Function<YamlSection, T> read) {
-        return YamlSection.read("test.yaml", text, Dialect.STRICT, read);
+        return YamlSection.read("test.yaml", text, new Dialect(Map.of(), false), read);
     }
 
     private static Duration duration(String text) {

@@ -28,9 +28,6 @@ public record AccessConfig(
         int requestsPerSecond) {
     public static final int DEFAULT_REQUESTS_PER_SECOND = 500;
 
-    /** No TLS and no authentication: a configuration without the section. */
-    public static final AccessConfig OPEN = new AccessConfig(null, null, null, Map.of(), DEFAULT_REQUESTS_PER_SECOND);
-
     private static final int HANDSHAKE_LIMIT_S = 10;
     private static final int IDLE_LIMIT_S = 600;
 

@@ -44,9 +44,6 @@ public final class TokenFile {
 
     /** The valid tokens, and one message for each invalid line. No message quotes the line: it may hold a secret. */
     public record Contents(List<Token> tokens, List<String> errors, List<String> revokedHashes) {
-        public Contents(List<Token> tokens, List<String> errors) {
-            this(tokens, errors, List.of());
-        }
 
         public Contents {
             tokens = List.copyOf(tokens);
@@ -80,16 +77,6 @@ public final class TokenFile {
                 lines.stream()
                         .flatMap(line -> TokenLists.revokedBy(line).stream())
                         .toList());
-    }
-
-    /**
-     * Adds a token, creating the file if necessary, and returns its secret.
-     *
-     * @throws IllegalArgumentException if the name is invalid or taken
-     * @throws UncheckedIOException if the file cannot be changed
-     */
-    public String create(String name, Role role) {
-        return create(name, role, List.of());
     }
 
     /** The same, with a note for each of these coordinators that it has yet to get the token. */

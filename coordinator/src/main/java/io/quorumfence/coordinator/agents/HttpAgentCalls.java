@@ -385,9 +385,4 @@ public final class HttpAgentCalls implements AgentCalls {
                         ? Future.succeededFuture(response.body().getBytes())
                         : Future.failedFuture("HTTP " + response.statusCode() + Answers.problemText(response)));
     }
-
-    /** Ends all calls. */
-    public void close() {
-        client.close();
-    }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link StatusParts} that the agents of one cell have sent lately. Belongs to one event loop. */
-final class KnownParts {
+public final class KnownParts {
     /** All parts of the largest cell, and few enough for a request's header. */
     private static final int KEPT = 448;
 
@@ -35,8 +35,9 @@ final class KnownParts {
     private record Part(List<PermitView> permits, VmList vms) {}
 
     /** The lists that a status has in its parts instead of in their places. */
-    record Lists(Optional<List<PermitView>> permits, Map<HostId, VmList> vms, Optional<List<StatusMessage.Vm>> own) {
-        static final Lists NONE = new Lists(Optional.empty(), Map.of(), Optional.empty());
+    public record Lists(
+            Optional<List<PermitView>> permits, Map<HostId, VmList> vms, Optional<List<StatusMessage.Vm>> own) {
+        public static final Lists NONE = new Lists(Optional.empty(), Map.of(), Optional.empty());
     }
 
     Poll poll(HostId host) {

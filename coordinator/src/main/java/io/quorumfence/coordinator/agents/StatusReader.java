@@ -17,7 +17,6 @@ import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.RecordMessage;
 import io.quorumfence.wire.api.StatusMessage;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,19 +32,6 @@ public final class StatusReader {
         return json.path("v").isIntegralNumber() ? json.path("v").longValue() : 0;
     }
 
-    /**
-     * Reads the status of one host of one cell.
-     *
-     * @throws UnreadableAnswer if a field is missing or of another form, or the agent is not the one that was asked
-     */
-    public static AgentStatus read(JsonObject json, CellId cell, HostId host) throws UnreadableAnswer {
-        try {
-            return read(Messages.parse(json.toBuffer().getBytes()), cell, host, new KnownParts().poll(host));
-        } catch (InvalidMessage e) {
-            throw new UnreadableAnswer(String.valueOf(e.getMessage()));
-        }
-    }
-
     /** Checks the version first: the fields of another version may mean something else. */
     static AgentStatus read(JsonNode json, CellId cell, HostId host, KnownParts.Poll poll)
             throws UnreadableAnswer, InvalidMessage {
@@ -56,12 +42,8 @@ public final class StatusReader {
         return read(Messages.readResponse(json, StatusMessage.class), cell, host, poll.lists(json));
     }
 
-    /** Reduces a status to what the gate decides by, with defaults for what an older agent leaves out. */
-    public static AgentStatus read(StatusMessage status, CellId cell, HostId host) throws UnreadableAnswer {
-        return read(status, cell, host, KnownParts.Lists.NONE);
-    }
-
-    private static AgentStatus read(StatusMessage status, CellId cell, HostId host, KnownParts.Lists lists)
+    /** Reduces a status to what the gate decides by. */
+    public static AgentStatus read(StatusMessage status, CellId cell, HostId host, KnownParts.Lists lists)
             throws UnreadableAnswer {
         if (!status.cell().equals(cell.value()) || !status.host().equals(host.value())) {
             throw new UnreadableAnswer("answers as host '" + status.host() + "' of cell '" + status.cell()

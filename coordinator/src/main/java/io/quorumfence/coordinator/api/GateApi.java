@@ -19,7 +19,6 @@ import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -41,11 +40,6 @@ public final class GateApi {
     private final ConfirmDead confirmations;
     private final ApiDocument document;
     private final CellPictures pictures;
-
-    /** For cells without recovery. */
-    public GateApi(Vertx vertx, GateLoop gate, History history, Supplier<String> metrics, ApiDocument document) {
-        this(vertx, gate, history, metrics, document, new CellPictures(gate, Map.of()));
-    }
 
     /**
      * @param metrics the Prometheus text of now

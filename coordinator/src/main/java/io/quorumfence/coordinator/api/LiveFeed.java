@@ -51,15 +51,6 @@ public final class LiveFeed implements GateListener {
     private record Watched(
             CellChanges changes, HistoryRecall recall, LatencySamples latency, List<LiveViewer> viewers) {}
 
-    /** For cells without recovery. */
-    public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access) {
-        this(vertx, gate, log, access, new CellPictures(gate, Map.of()));
-    }
-
-    public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access, CellPictures pictures) {
-        this(vertx, gate, log, access, pictures, List::of);
-    }
-
     /** @param others the coordinators that a page offers when it loses this one */
     public LiveFeed(
             Vertx vertx,

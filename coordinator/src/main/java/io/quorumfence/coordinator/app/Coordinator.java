@@ -120,15 +120,11 @@ public final class Coordinator implements AutoCloseable {
     /**
      * Starts it; returns once it serves.
      *
+     * @param list the file that names the cell's coordinators, which its status then counts
      * @throws io.quorumfence.coordinator.store.HistoryFault if the history cannot be opened
      * @throws CannotListen if the address cannot be served
      */
-    public static Coordinator start(CoordinatorConfig config) {
-        return start(config, Optional.empty());
-    }
-
-    /** @param list the file that names the cell's coordinators, which its status then counts */
-    static Coordinator start(CoordinatorConfig config, Optional<Path> list) {
+    public static Coordinator start(CoordinatorConfig config, Optional<Path> list) {
         Messages.prepare();
         ApiJson.prepare();
         int kept = GatePolicy.standard().requestsMax();
@@ -277,7 +273,7 @@ public final class Coordinator implements AutoCloseable {
                         + " polls every {} ({} when busy)",
                 config.access().tls() == null ? "http" : "https",
                 config.listen().address(),
-                port,
+                port(),
                 config.cells().keySet(),
                 config.history(),
                 history.sticky().size(),

@@ -24,11 +24,6 @@ public record CellHealth(Level level, List<String> problems) {
         CRITICAL
     }
 
-    /** Judges a cell by its hosts and alerts. */
-    public static CellHealth of(CellView view) {
-        return of(view, CellAlerts.of(view, FailoverOutlook.of(view), VmRefs.listed(view.state())), List.of());
-    }
-
     /**
      * Judges a cell whose alerts are known.
      *

@@ -52,9 +52,6 @@ public record CellState(
      * @param declared the class that its definition asks for, empty when it asks for none
      */
     public record Sighting(HostId host, UUID bootId, String state, String declared, String name) {
-        public Sighting(HostId host, UUID bootId, String state, String declared) {
-            this(host, bootId, state, declared, "");
-        }
 
         /** Whether it starts after the others when starts have to wait. */
         public boolean isBestEffort() {

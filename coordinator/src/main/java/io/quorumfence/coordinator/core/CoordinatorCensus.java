@@ -9,8 +9,6 @@ import java.util.Optional;
 
 /** Which coordinators of one cell run. Nothing restarts a VM once their hosts have all failed. Pure. */
 public record CoordinatorCensus(List<Entry> entries) {
-    /** Without a list of coordinators, nothing is counted and nothing is limited. */
-    public static final CoordinatorCensus UNKNOWN = new CoordinatorCensus(List.of());
 
     /** One host in maintenance, and another that fails meanwhile. */
     private static final int FAILURES_WANTED = 2;

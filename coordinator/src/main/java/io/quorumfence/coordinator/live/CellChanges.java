@@ -13,7 +13,6 @@ import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.condition.IncidentChange;
 import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
-import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.RecordView;
@@ -31,7 +30,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,11 +46,6 @@ public final class CellChanges {
     private Map<List<Object>, Alert> alerts = Map.of();
     private @Nullable RecordView newest;
     private Map<String, Incident> incidents = Map.of();
-
-    /** For a caller that makes no pictures of its own. */
-    public List<Event> next(CellView view) {
-        return next(own.next(view, Optional.empty(), Risks.NONE), own.changes());
-    }
 
     /** What changed since the last call. The first call reports hosts and standing problems, but no past claims. */
     public List<Event> next(CellPicture picture, List<IncidentChange> tracked) {

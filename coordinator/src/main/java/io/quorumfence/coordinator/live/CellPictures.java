@@ -33,16 +33,6 @@ public final class CellPictures {
     private final Map<CellId, CellConditions> cells = new HashMap<>();
     private final Map<CellId, CellPicture> latest = new ConcurrentHashMap<>();
 
-    /** @param recovery the loops of the cells that have recovery */
-    public CellPictures(GateLoop gate, Map<CellId, RecoveryLoop> recovery) {
-        this(gate, recovery, cell -> CoordinatorCensus.UNKNOWN);
-    }
-
-    public CellPictures(
-            GateLoop gate, Map<CellId, RecoveryLoop> recovery, Function<CellId, CoordinatorCensus> coordinators) {
-        this(gate, recovery, coordinators, cell -> List.of());
-    }
-
     public CellPictures(
             GateLoop gate,
             Map<CellId, RecoveryLoop> recovery,

@@ -4,10 +4,8 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.CellView.Sight;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.HostView.PlaneAge;
-import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.Live;
 import io.quorumfence.model.HostId;
-import io.vertx.core.json.JsonArray;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +22,6 @@ public final class Visibility {
 
     private Visibility(List<HostId> hosts) {
         this.hosts = hosts;
-    }
-
-    public static JsonArray of(CellView view, List<HostId> hosts) {
-        return new JsonArray(matrices(view, hosts).stream().map(ApiJson::object).toList());
     }
 
     public static List<Live.Matrix> matrices(CellView view, List<HostId> hosts) {

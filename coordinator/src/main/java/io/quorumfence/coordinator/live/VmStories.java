@@ -42,16 +42,6 @@ public final class VmStories {
 
     private VmStories() {}
 
-    /**
-     * Empty if nothing is known of the VM.
-     *
-     * @param events of the VM, and those of the hosts' incidents; each kind newest first
-     */
-    public static Optional<VmStory> of(
-            VmId vm, CellPicture picture, Optional<VmEntry> entry, List<Event> events, String historyTrouble) {
-        return of(vm, picture, entry, Optional.empty(), events, historyTrouble);
-    }
-
     /** The same for a VM that the catalog may have as stopped. */
     public static Optional<VmStory> of(
             VmId vm,

@@ -51,11 +51,6 @@ public final class Peers {
     private final Set<URI> untrusted = new HashSet<>();
     private List<URI> addresses = List.of();
 
-    /** @param authorities trusted beside the system's */
-    public Peers(Vertx vertx, List<X509Certificate> authorities, PeerTokens tokens) {
-        this(vertx, authorities, tokens, List.of());
-    }
-
     /** @param hosts a coordinator on one of these is reached on all of that host's networks */
     public Peers(Vertx vertx, List<X509Certificate> authorities, PeerTokens tokens, List<AgentAddress> hosts) {
         this.vertx = vertx;
@@ -69,11 +64,6 @@ public final class Peers {
                         .setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true))
                         .setFollowRedirects(false)
                         .setConnectTimeout(LIMIT_MS));
-    }
-
-    /** The whole list in its order. It is empty until the list has been read. */
-    public List<URI> addresses() {
-        return addresses;
     }
 
     /** The list without this coordinator, once that has found itself in it. */

@@ -13,7 +13,6 @@ import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
-import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.shell.GateListener;
@@ -93,13 +92,6 @@ public final class RecoveryLoop implements GateListener {
         metrics = new RecoveryMetrics(meters, cell);
     }
 
-    /** Starts a loop for each cell that has recovery. The loops end with the gate. */
-    public static Map<CellId, RecoveryLoop> startAll(
-            Vertx vertx, GateLoop gate, CoordinatorConfig config, MeterRegistry meters) {
-        return startAll(
-                vertx, gate, new HttpAgentCalls(vertx, config.tls(), config.limits(), gate::nowNs), config, meters);
-    }
-
     /** The same, on the networks on which the gate's calls reach the agents. */
     public static Map<CellId, RecoveryLoop> startAll(
             Vertx vertx, GateLoop gate, HttpAgentCalls gateCalls, CoordinatorConfig config, MeterRegistry meters) {
@@ -157,12 +149,6 @@ public final class RecoveryLoop implements GateListener {
 
     public Future<Receipt> shutDownCell(HostId agent, StopCalls.CellOrder order) {
         return call(agent, StopCalls.CELL, order, Receipt.class);
-    }
-
-    /** Begins to start a VM or to move a stopped one. */
-    public VmRequest ask(VmRequest.Wish wish) {
-        stepSoon();
-        return planner.requests().ask(wish, gate.nowNs());
     }
 
     /** Begins an intent. Only a balance names the hosts that were in service for its plan. */

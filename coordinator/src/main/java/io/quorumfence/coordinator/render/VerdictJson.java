@@ -1,7 +1,6 @@
 package io.quorumfence.coordinator.render;
 
 import io.quorumfence.coordinator.core.Evidence;
-import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
@@ -58,10 +57,5 @@ public final class VerdictJson {
 
     public static List<HostId> hosts(JsonArray array) {
         return array.stream().map(name -> new HostId(String.valueOf(name))).toList();
-    }
-
-    /** The question as it was asked. */
-    public static JsonObject question(StartQuestion question) {
-        return ApiJson.object(VerdictViews.question(question));
     }
 }

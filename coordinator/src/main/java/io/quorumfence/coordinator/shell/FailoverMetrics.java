@@ -14,14 +14,6 @@ import java.util.function.Function;
 public final class FailoverMetrics {
     private FailoverMetrics() {}
 
-    public static void bind(MeterRegistry registry, GateLoop gate) {
-        bind(registry, gate, cell -> Risks.NONE);
-    }
-
-    public static void bind(MeterRegistry registry, GateLoop gate, Function<CellId, Risks> risks) {
-        bind(registry, gate, risks, cell -> CoordinatorCensus.UNKNOWN);
-    }
-
     public static void bind(
             MeterRegistry registry,
             GateLoop gate,

@@ -30,21 +30,6 @@ public record Event(
         List<Observation> evidence,
         @JsonInclude(NON_NULL) @Nullable String vmName,
         @JsonInclude(NON_NULL) @Nullable String incident) {
-    public Event(
-            String id,
-            long atMs,
-            @Nullable String cell,
-            String kind,
-            String host,
-            @Nullable String vm,
-            String text,
-            @Nullable String code,
-            @Nullable String destination,
-            @Nullable String wouldChange,
-            List<Observation> evidence,
-            @Nullable String vmName) {
-        this(id, atMs, cell, kind, host, vm, text, code, destination, wouldChange, evidence, vmName, null);
-    }
 
     /** {@code GET /v1/events}, newest first. */
     public record Events(List<Event> events) {}

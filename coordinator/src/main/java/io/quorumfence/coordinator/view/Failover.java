@@ -20,20 +20,4 @@ public record Failover(
         long storageRoundMs,
         String limit,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long suspendedForMs,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long imageLockMs) {
-    /** Without image locks. */
-    public Failover(
-            int survives,
-            int survivesAtOnce,
-            @Nullable Long expectedMs,
-            long storageRoundMs,
-            String limit,
-            @Nullable Long suspendedForMs) {
-        this(survives, survivesAtOnce, expectedMs, storageRoundMs, limit, suspendedForMs, null);
-    }
-
-    /** Without a hold. */
-    public Failover(int survives, int survivesAtOnce, @Nullable Long expectedMs, long storageRoundMs, String limit) {
-        this(survives, survivesAtOnce, expectedMs, storageRoundMs, limit, null);
-    }
-}
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long imageLockMs) {}

@@ -36,44 +36,6 @@ public record Host(
         @Nullable HostCondition condition,
         @JsonInclude(NON_NULL) @Nullable String version) {
 
-    /** Without a version. */
-    public Host(
-            String host,
-            String state,
-            String agent,
-            @Nullable String agentDetail,
-            @Nullable Long agentAgeMs,
-            @Nullable String phase,
-            @Nullable Long counter,
-            @Nullable Boolean leaseLive,
-            @Nullable Long leaseRemainingMs,
-            @Nullable String leaseRenewedBy,
-            @Nullable List<ListedVm> vms,
-            @Nullable Boolean vmsComplete,
-            @Nullable Map<String, String> lastVmNames,
-            @Nullable Cluster cluster,
-            List<Sighting> seenBy,
-            @Nullable HostCondition condition) {
-        this(
-                host,
-                state,
-                agent,
-                agentDetail,
-                agentAgeMs,
-                phase,
-                counter,
-                leaseLive,
-                leaseRemainingMs,
-                leaseRenewedBy,
-                vms,
-                vmsComplete,
-                lastVmNames,
-                cluster,
-                seenBy,
-                condition,
-                null);
-    }
-
     /** Its own list of VMs, unless that is from just before it failed. */
     public Optional<List<ListedVm>> presentVms() {
         boolean isStale = condition != null && condition.state().hasFailed() && !agent.equals("answers");

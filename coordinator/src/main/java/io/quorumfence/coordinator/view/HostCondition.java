@@ -25,30 +25,4 @@ public record HostCondition(
         int vms,
         List<Alert> alerts,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long suspendedForMs,
-        boolean drainedForReboot) {
-    public HostCondition(
-            String host,
-            HostState state,
-            String text,
-            String nextStep,
-            SelfFencing selfFencing,
-            boolean drained,
-            int vms,
-            List<Alert> alerts,
-            @Nullable Long suspendedForMs) {
-        this(host, state, text, nextStep, selfFencing, drained, vms, alerts, suspendedForMs, false);
-    }
-
-    /** Without a hold. */
-    public HostCondition(
-            String host,
-            HostState state,
-            String text,
-            String nextStep,
-            SelfFencing selfFencing,
-            boolean drained,
-            int vms,
-            List<Alert> alerts) {
-        this(host, state, text, nextStep, selfFencing, drained, vms, alerts, null);
-    }
-}
+        boolean drainedForReboot) {}

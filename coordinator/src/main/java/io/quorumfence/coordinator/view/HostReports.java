@@ -38,21 +38,6 @@ public final class HostReports {
     public record HookRefusal(
             String vm, @JsonInclude(NON_NULL) @Nullable String vmName, String why, long agoMs) {}
 
-    /** {@code GET /v1/shadow}. */
-    public record ShadowPage(List<CellShadow> cells) {}
-
-    public record CellShadow(String cell, List<HostShadow> hosts) {}
-
-    @JsonInclude(NON_NULL)
-    public record HostShadow(
-            String host,
-            boolean answers,
-            @Nullable String trouble,
-            @Nullable List<Withheld> withheld) {}
-
-    /** An action that the agent would have taken. */
-    public record Withheld(String at, String what, String why) {}
-
     /** {@code GET /v1/power}. */
     public record PowerPage(List<CellPower> cells) {}
 

@@ -30,19 +30,5 @@ public record Hosts(Health verdict, @Nullable List<String> warnings, List<CellHo
             @Nullable CellStatus status,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            List<UsageReport.HostLoad> usage) {
-        public CellHosts(
-                String cell,
-                Health verdict,
-                List<String> problems,
-                @Nullable Failover failover,
-                @Nullable RiskSummary risks,
-                @Nullable Long recordVersion,
-                List<Host> hosts,
-                List<Claim> claims,
-                List<Permit> permits,
-                @Nullable CellStatus status) {
-            this(cell, verdict, problems, failover, risks, recordVersion, hosts, claims, permits, status, null);
-        }
-    }
+            List<UsageReport.HostLoad> usage) {}
 }

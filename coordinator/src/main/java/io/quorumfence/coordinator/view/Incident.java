@@ -31,29 +31,4 @@ public record Incident(
         @Nullable String id,
         boolean planned,
         @Nullable List<String> vmIds,
-        @Nullable Long downMs) {
-    public Incident(
-            String host,
-            @Nullable Long agoMs,
-            String headline,
-            @Nullable Long restartInMs,
-            VmCounts vms,
-            int moved,
-            String nextStep,
-            @Nullable String id,
-            boolean planned,
-            @Nullable List<String> vmIds) {
-        this(host, agoMs, headline, restartInMs, vms, moved, nextStep, id, planned, vmIds, null);
-    }
-
-    public Incident(
-            String host,
-            @Nullable Long agoMs,
-            String headline,
-            @Nullable Long restartInMs,
-            VmCounts vms,
-            int moved,
-            String nextStep) {
-        this(host, agoMs, headline, restartInMs, vms, moved, nextStep, null, false, null);
-    }
-}
+        @Nullable Long downMs) {}

@@ -34,43 +34,7 @@ public final class Live {
             long waiting,
             long revision,
             long monotonicMs,
-            List<String> otherCoordinators) {
-        /** Without other coordinators. */
-        public State(
-                String cell,
-                List<String> cells,
-                CellStatus status,
-                Health verdict,
-                List<String> problems,
-                List<String> warnings,
-                Failover failover,
-                RiskSummary risks,
-                List<HostLease> hosts,
-                List<Matrix> visibility,
-                List<String> unprotected,
-                boolean recovers,
-                long waiting,
-                long revision,
-                long monotonicMs) {
-            this(
-                    cell,
-                    cells,
-                    status,
-                    verdict,
-                    problems,
-                    warnings,
-                    failover,
-                    risks,
-                    hosts,
-                    visibility,
-                    unprotected,
-                    recovers,
-                    waiting,
-                    revision,
-                    monotonicMs,
-                    List.of());
-        }
-    }
+            List<String> otherCoordinators) {}
 
     /** What a host's agent says of itself. Its terms and lease are null while it does not answer. */
     public record HostLease(

@@ -37,11 +37,7 @@ public record Notifications(List<Sender> cells) {
             long turn,
             long triedMs,
             String trouble,
-            @Nullable String probeTrouble) {
-        public ReceiverState(String receiver, long turn, long triedMs, String trouble) {
-            this(receiver, turn, triedMs, trouble, null);
-        }
-    }
+            @Nullable String probeTrouble) {}
 
     /** {@code POST /v1/notifications/test}. */
     public record TestResults(List<TestResult> results) {}

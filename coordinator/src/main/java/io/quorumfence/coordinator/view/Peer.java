@@ -15,11 +15,7 @@ public final class Peer {
      * @param tokenHash of the token that this process sends to the other coordinators
      * @param revoked the hashes of the tokens that it knows to be revoked
      */
-    public record Identity(String tokenHash, List<String> revoked) {
-        public Identity(String tokenHash) {
-            this(tokenHash, List.of());
-        }
-    }
+    public record Identity(String tokenHash, List<String> revoked) {}
 
     /**
      * {@code GET /v1/peer/reports}: a coordinator's own reports and its copies, in the order in which it stored them.

@@ -20,32 +20,4 @@ public record Policy(
         @Nullable List<String> together,
         @Nullable List<String> spread,
         @Nullable List<String> prefer,
-        @Nullable String maintenance) {
-    public Policy(
-            boolean restart,
-            int priority,
-            List<String> hosts,
-            List<String> apart,
-            int maxRestarts,
-            boolean acceptRisk,
-            List<String> after,
-            String afterTimeout,
-            String ready,
-            String resetAfter) {
-        this(
-                restart,
-                priority,
-                hosts,
-                apart,
-                maxRestarts,
-                acceptRisk,
-                after,
-                afterTimeout,
-                ready,
-                resetAfter,
-                null,
-                null,
-                null,
-                null);
-    }
-}
+        @Nullable String maintenance) {}

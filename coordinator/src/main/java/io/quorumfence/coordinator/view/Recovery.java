@@ -26,32 +26,7 @@ public record Recovery(List<CellRecovery> cells) {
             List<PlannedVm> vms,
             @JsonInclude(NON_NULL) @Nullable List<AwayVm> away,
             @JsonInclude(NON_NULL) @Nullable List<MigrationProgress> migrations,
-            @JsonInclude(NON_NULL) @Nullable List<StorageAnswer> storages) {
-        public CellRecovery(
-                String cell,
-                String mode,
-                boolean current,
-                List<DrainedHost> drained,
-                List<PlannedVm> vms,
-                @Nullable List<AwayVm> away,
-                @Nullable List<MigrationProgress> migrations) {
-            this(cell, mode, current, drained, vms, away, migrations, List.of());
-        }
-
-        public CellRecovery(
-                String cell,
-                String mode,
-                boolean current,
-                List<DrainedHost> drained,
-                List<PlannedVm> vms,
-                @Nullable List<AwayVm> away) {
-            this(cell, mode, current, drained, vms, away, List.of());
-        }
-
-        public CellRecovery(String cell, String mode, boolean current, List<DrainedHost> drained, List<PlannedVm> vms) {
-            this(cell, mode, current, drained, vms, List.of());
-        }
-    }
+            @JsonInclude(NON_NULL) @Nullable List<StorageAnswer> storages) {}
 
     /**
      * A VM and one host that recovery has moved it away from, or that its owner has chosen.
@@ -71,11 +46,7 @@ public record Recovery(List<CellRecovery> cells) {
             String by,
             String why,
             @JsonInclude(NON_NULL) @Nullable List<String> shutOff,
-            @JsonInclude(NON_NULL) @Nullable Estimate estimate) {
-        public DrainedHost(String host, String by, String why, @Nullable List<String> shutOff) {
-            this(host, by, why, shutOff, null);
-        }
-    }
+            @JsonInclude(NON_NULL) @Nullable Estimate estimate) {}
 
     /**
      * How long migrations from one host take if their guests are idle.
@@ -97,13 +68,5 @@ public record Recovery(List<CellRecovery> cells) {
             boolean fits,
             List<PlannedVm> vms,
             @JsonInclude(NON_NULL) @Nullable Estimate estimate,
-            @JsonInclude(NON_NULL) @Nullable List<StorageAnswer> storages) {
-        public LossPlan(String lose, boolean fits, List<PlannedVm> vms, @Nullable Estimate estimate) {
-            this(lose, fits, vms, estimate, null);
-        }
-
-        public LossPlan(String lose, boolean fits, List<PlannedVm> vms) {
-            this(lose, fits, vms, null);
-        }
-    }
+            @JsonInclude(NON_NULL) @Nullable List<StorageAnswer> storages) {}
 }

@@ -16,8 +16,4 @@ public record RiskSummary(
         int accepted,
         int byOlderAgents,
         List<PlannedVm> vms,
-        @Nullable String nextStep) {
-    public RiskSummary(int atRisk, int accepted, int byOlderAgents, List<PlannedVm> vms) {
-        this(atRisk, accepted, byOlderAgents, vms, null);
-    }
-}
+        @Nullable String nextStep) {}

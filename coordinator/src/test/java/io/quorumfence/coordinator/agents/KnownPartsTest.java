@@ -45,7 +45,7 @@ class KnownPartsTest {
     private StatusMessage status() {
         StatusMessage.Peer peer = new StatusMessage.Peer(
                 H2, 1, 1, null, null, false, null, null, Map.of(), null, false, null, null, null, null, null, null,
-                null, null, null, vms, complete, null, null);
+                null, null, null, vms, complete, null, null, null);
         return new StatusMessage(
                 StatusMessage.VERSION,
                 "c1",
@@ -55,7 +55,7 @@ class KnownPartsTest {
                 new UUID(1, 1),
                 "JOINED",
                 null,
-                new StatusMessage.Lease(true, 1, null, null, null, null, null, null, null),
+                new StatusMessage.Lease(true, 1, null, null, null, null, null, null, null, null),
                 null,
                 null,
                 new StatusMessage.Keeper(true, true, null, null, false),
@@ -79,7 +79,8 @@ class KnownPartsTest {
         KnownParts.Poll poll = known.poll(H1);
         byte[] answer = answer(poll);
         AgentStatus read = StatusReader.read(Messages.parse(answer), CELL, H1, poll);
-        assertThat(read.equals(StatusReader.read(status(), CELL, H1))).isTrue();
+        assertThat(read.equals(StatusReader.read(status(), CELL, H1, KnownParts.Lists.NONE)))
+                .isTrue();
         return answer.length;
     }
 

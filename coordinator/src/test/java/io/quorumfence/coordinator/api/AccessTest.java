@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
+import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.SecuredCoordinator;
 import io.quorumfence.coordinator.fake.TestAuthority;
@@ -219,9 +220,9 @@ class AccessTest {
         history.close();
         ApiDocument document = ApiDocument.load();
         AccessConfig plain = new AccessConfig(null, api.tokenFile, null, Map.of(), 1);
-        assertThat(new AccessControl(AccessConfig.OPEN, true, document, history).warnings())
+        assertThat(new AccessControl(Configs.OPEN, true, document, history).warnings())
                 .isEmpty();
-        assertThat(new AccessControl(AccessConfig.OPEN, false, document, history).warnings())
+        assertThat(new AccessControl(Configs.OPEN, false, document, history).warnings())
                 .singleElement()
                 .asString()
                 .contains("no authentication");

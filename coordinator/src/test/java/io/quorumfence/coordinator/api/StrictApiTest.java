@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.AgentCalls;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.HttpAgentCalls;
+import io.quorumfence.coordinator.config.Configs;
+import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.GatePolicy;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.Reason;
@@ -185,12 +186,33 @@ class StrictApiTest {
         SqliteHistory history = SqliteHistory.open(directory.resolve("unused.db"), 1, 60_000);
         try {
             ApiDocument document = ApiDocument.load();
-            Router router = new GateApi(rig.vertx, gate, history, () -> "", document).router();
+            Router router = new GateApi(
+                            rig.vertx,
+                            gate,
+                            history,
+                            () -> "",
+                            document,
+                            new CellPictures(
+                                    gate, Map.of(), cell -> new CoordinatorCensus(List.of()), cell -> List.of()))
+                    .router();
             new PermitRedemption(gate, calls).mount(router);
             new RecoveryApi(gate, Map.of()).mount(router);
-            AccessControl access = new AccessControl(AccessConfig.OPEN, true, document, history);
-            new LiveFeed(rig.vertx, gate, history, access).mount(router);
-            new StatusApi(gate, new CellPictures(gate, Map.of()), history).mount(router);
+            AccessControl access = new AccessControl(Configs.OPEN, true, document, history);
+            new LiveFeed(
+                            rig.vertx,
+                            gate,
+                            history,
+                            access,
+                            new CellPictures(
+                                    gate, Map.of(), cell -> new CoordinatorCensus(List.of()), cell -> List.of()),
+                            List::of)
+                    .mount(router);
+            new StatusApi(
+                            gate,
+                            new CellPictures(
+                                    gate, Map.of(), cell -> new CoordinatorCensus(List.of()), cell -> List.of()),
+                            history)
+                    .mount(router);
             new SharedHistoryApi(gate, history).mount(router);
             new CloudStackApi(Map.of()).mount(router);
             new NotificationApi(Map.of()).mount(router);

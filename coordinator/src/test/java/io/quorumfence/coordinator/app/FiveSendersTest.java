@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.fake.FakeCell;
 import io.quorumfence.coordinator.fake.FakeChat;
@@ -47,9 +48,9 @@ class FiveSendersTest {
             FakeChat chat = new FakeChat(rig.vertx, directory);
             Consumer<String> start = name -> all.start(
                     name,
-                    chat.addedTo(rig.config(name + ".db")
-                            .recovering(
-                                    Map.of(FakeCell.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART)))));
+                    chat.addedTo(Configs.recovering(
+                            rig.config(name + ".db"),
+                            Map.of(FakeCell.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART)))));
             Consumer<String> await = text -> Waits.until(
                     text,
                     () -> rig.send(all.url("e"), "GET", "/v1/notifications", "", "")

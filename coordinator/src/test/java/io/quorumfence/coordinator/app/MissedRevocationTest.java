@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.TokenFile;
+import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.SecuredCoordinator;
@@ -14,6 +15,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -25,15 +27,16 @@ class MissedRevocationTest {
     Path directory;
 
     private CoordinatorConfig config(Rig rig, String name) {
-        return rig.config(name + ".db")
-                .with(new AccessConfig(null, directory.resolve(name + ".tokens"), null, Map.of(), 500));
+        return Configs.with(
+                rig.config(name + ".db"),
+                new AccessConfig(null, directory.resolve(name + ".tokens"), null, Map.of(), 500));
     }
 
     @Test
     void aCoordinatorThatWasAwayLearnsItAndRemembersItAlone() throws IOException {
         TokenFile tokens = new TokenFile(directory.resolve("a.tokens"));
-        String revoked = tokens.create("intern", Role.OPERATE);
-        String kept = tokens.create("cloud", Role.GATE);
+        String revoked = tokens.create("intern", Role.OPERATE, List.of());
+        String kept = tokens.create("cloud", Role.GATE, List.of());
         Files.copy(directory.resolve("a.tokens"), directory.resolve("b.tokens"));
         tokens.revoke("intern");
         try (Rig rig = new Rig(directory);

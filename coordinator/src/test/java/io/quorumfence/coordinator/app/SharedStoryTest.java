@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.access.Authenticator;
 import io.quorumfence.coordinator.access.PeerTokens;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.TlsCheck;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
@@ -43,9 +44,11 @@ class SharedStoryTest {
 
     private CoordinatorConfig config(Rig rig, String name) {
         TlsFiles server = rig.authority.files("localhost");
-        return rig.config(name + ".db")
-                .recovering(Map.of(FakeCell.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART)))
-                .with(new AccessConfig(
+        return Configs.with(
+                Configs.recovering(
+                        rig.config(name + ".db"),
+                        Map.of(FakeCell.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART))),
+                new AccessConfig(
                         new AccessConfig.ServerTls(server.certificate(), server.key()),
                         directory.resolve("tokens"),
                         null,
@@ -137,12 +140,12 @@ class SharedStoryTest {
         try (Rig rig = new Rig(directory);
                 SecuredCoordinator other = new SecuredCoordinator(rig, directory, 500)) {
             URI address = URI.create(other.url());
-            PeerTokens tokens = new Authenticator(AccessConfig.OPEN).peers();
-            Peers trusting = new Peers(rig.vertx, TlsCheck.peerAuthorities(rig.config("a.db")), tokens);
+            PeerTokens tokens = new Authenticator(Configs.OPEN).peers();
+            Peers trusting = new Peers(rig.vertx, TlsCheck.peerAuthorities(rig.config("a.db")), tokens, List.of());
             assertThat(failure(trusting.get(address, "/v1/peer/reports"))).isEqualTo("HTTP 401");
             assertThat(failure(trusting.get(URI.create(other.url().replace("localhost", "127.0.0.1")), "/v1/peer")))
                     .containsPattern("SSL|subject alternative");
-            assertThat(failure(new Peers(rig.vertx, List.of(), tokens).get(address, "/v1/peer")))
+            assertThat(failure(new Peers(rig.vertx, List.of(), tokens, List.of()).get(address, "/v1/peer")))
                     .containsPattern("SSL|PKIX");
         }
     }

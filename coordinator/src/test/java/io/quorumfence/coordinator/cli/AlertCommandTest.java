@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.fake.Rig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +20,7 @@ class AlertCommandTest {
     void eachCoordinatorIsTriedAndAFailureShowsInStatusUntilASuccess(@TempDir Path directory) throws IOException {
         try (Rig rig = new Rig(directory)) {
             FakeChat chat = new FakeChat(rig.vertx, directory);
-            try (Coordinator sender = Coordinator.start(chat.addedTo(rig.config("sender.db")))) {
+            try (Coordinator sender = Coordinator.start(chat.addedTo(rig.config("sender.db")), Optional.empty())) {
                 Map<String, String> one = Map.of("QF_COORDINATOR", Rig.url(sender));
                 chat.isDown = true;
                 assertThat(qf.run(one, "alert", "test")).isEqualTo(1);

@@ -99,20 +99,21 @@ class CloudStackStoryTest {
                 .actualPort();
         List<URI> urls = List.of(URI.create("http://127.0.0.1:" + port + "/client/api"));
         CoordinatorConfig plain = rig.config("cloud.db");
-        return Coordinator.start(new CoordinatorConfig(
-                plain.listen(),
-                plain.cells(),
-                plain.siblingsRequired(),
-                plain.tls(),
-                plain.history(),
-                plain.permitTtl(),
-                plain.throttle(),
-                plain.polling(),
-
-                // Calls wait until the last status of the dead host is twice this old.
-                new AgentLimits(2_000, 10_000, 10_000, 16),
-                plain.access(),
-                plain.recovery(),
-                Map.of(FakeCell.CELL, new CloudStackSettings(urls, "api", "secret", null, false))));
+        return Coordinator.start(
+                new CoordinatorConfig(
+                        plain.listen(),
+                        plain.cells(),
+                        plain.siblingsRequired(),
+                        plain.tls(),
+                        plain.history(),
+                        plain.permitTtl(),
+                        plain.throttle(),
+                        plain.polling(),
+                        new AgentLimits(2_000, 10_000, 10_000, 16),
+                        plain.access(),
+                        plain.recovery(),
+                        Map.of(FakeCell.CELL, new CloudStackSettings(urls, "api", "secret", null, false)),
+                        Map.of()),
+                Optional.empty());
     }
 }

@@ -5,10 +5,8 @@ import static io.quorumfence.coordinator.core.reboot.RebootStage.DONE;
 import static io.quorumfence.coordinator.core.reboot.RebootStage.DUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.core.condition.PlannedVms;
 import io.quorumfence.coordinator.core.reboot.RebootRound;
 import io.quorumfence.coordinator.core.reboot.RebootSight;
-import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.render.ApiReader;
 import io.quorumfence.coordinator.view.CellStatus;
@@ -18,6 +16,7 @@ import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.RiskSummary;
 import io.quorumfence.coordinator.view.SelfFencing;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmCounts;
@@ -37,8 +36,8 @@ class RebootRoundTest {
 
     private static RebootSight cell(String... drained) {
         List<HostCondition> hosts = HOSTS.stream()
-                .map(host ->
-                        new HostCondition(host, HostState.UP, "", "", SelfFencing.UNAVAILABLE, false, 0, List.of()))
+                .map(host -> new HostCondition(
+                        host, HostState.UP, "", "", SelfFencing.UNAVAILABLE, false, 0, List.of(), null, false))
                 .toList();
         CellStatus status = new CellStatus(
                 "c",
@@ -49,12 +48,18 @@ class RebootRoundTest {
                 List.of(),
                 hosts,
                 List.of(),
-                new Failover(1, 1, null, 0, ""),
-                PlannedVms.risks(Risks.NONE));
+                new Failover(1, 1, null, 0, "", null, null),
+                new RiskSummary(0, 0, 0, List.of(), null),
+                null,
+                null,
+                null);
         List<Recovery.DrainedHost> drains = Stream.of(drained)
-                .map(host -> new Recovery.DrainedHost(host, "root", RebootRound.WHY, null))
+                .map(host -> new Recovery.DrainedHost(host, "root", RebootRound.WHY, null, null))
                 .toList();
-        return new RebootSight(status, List.of(), new Recovery.CellRecovery("c", "restart", true, drains, List.of()));
+        return new RebootSight(
+                status,
+                List.of(),
+                new Recovery.CellRecovery("c", "restart", true, drains, List.of(), List.of(), List.of(), List.of()));
     }
 
     @Test
@@ -79,7 +84,8 @@ class RebootRoundTest {
                 "h1",
                 true,
                 List.of(new PlannedVm("1", "db", "h1", "migrating", "", "", "h2", null, null)),
-                new Recovery.Estimate(4_782_000, 512L << 30, 115_000_000, "link"));
+                new Recovery.Estimate(4_782_000, 512L << 30, 115_000_000, "link"),
+                null);
         assertThat(RebootPlan.of(ROUND, List.of("h1"), sight, host -> drain).lines())
                 .containsExactly(
                         "  h1: db to h2, in about 79 min (512.0 GiB at 109.7 MiB/s, the link's speed)",
@@ -107,7 +113,9 @@ class RebootRoundTest {
         Recovery.LossPlan noRoom = new Recovery.LossPlan(
                 "h2",
                 false,
-                List.of(new PlannedVm("1", "db", "h2", "blocked", "no-host", "no room", null, null, null)));
+                List.of(new PlannedVm("1", "db", "h2", "blocked", "no-host", "no room", null, null, null)),
+                null,
+                null);
         Function<RebootSight, List<String>> plan = cell -> RebootPlan.of(
                         round,
                         List.of("h1", "h2"),

@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.AgentTrack;
 import io.quorumfence.coordinator.core.CellState;
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.GatePolicy;
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.recovery.Risks;
@@ -69,7 +70,10 @@ class StatusScreenTest {
                 new VmList(vms(host), true),
                 3_000L,
                 null,
-                "");
+                "",
+                List.of(),
+                false,
+                false);
     }
 
     private static List<String> status(String storageState) {
@@ -87,7 +91,7 @@ class StatusScreenTest {
                     1,
                     BOOT,
                     AgentPhase.JOINED,
-                    new AgentStatus.Lease(true, 9_000, 100L, 100L),
+                    new AgentStatus.Lease(true, 9_000, 100L, 100L, null),
                     TERMS,
                     new AgentStatus.Keeper(true, true, 9_000L, false),
                     Stream.of("s1", "s2", "s3")
@@ -97,7 +101,7 @@ class StatusScreenTest {
                     views,
                     new OwnVms(
                             vms(host).stream()
-                                    .map(vm -> new OwnVms.OwnVm(vm, "app", 1, "running"))
+                                    .map(vm -> new OwnVms.OwnVm(vm, "app", 1, "running", "", false))
                                     .toList(),
                             true,
                             host.equals(HOSTS.get(5)) ? imageLockMs : null),
@@ -106,14 +110,20 @@ class StatusScreenTest {
                     storageState.equals("ok")
                             ? List.of()
                             : List.of(new AgentStatus.Alert(
-                                    "storage-lost", host + " gets no answer from storage s3.", 0, host, List.of())));
+                                    "storage-lost", host + " gets no answer from storage s3.", 0, host, List.of())),
+                    false,
+                    null,
+                    List.of());
             AgentReport.Answered answer = new AgentReport.Answered(status, 0, 0);
             agents.put(host, new AgentTrack(answer, answer));
         }
         CellView view =
                 CellView.of(new CellState(CELL, agents, Map.of(), false, false, 0, Map.of()), GatePolicy.standard(), 0);
         return StatusScreen.of(
-                new CellConditions().next(view, Optional.empty(), Risks.NONE).status(), false);
+                new CellConditions()
+                        .next(view, Optional.empty(), Risks.NONE, new CoordinatorCensus(List.of()), List.of())
+                        .status(),
+                false);
     }
 
     @Test

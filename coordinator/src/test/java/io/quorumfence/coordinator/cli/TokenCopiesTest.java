@@ -81,7 +81,7 @@ class TokenCopiesTest {
     @Test
     void aFileThatChangesMeanwhileIsNotReplaced() {
         TokenCopies copies = copies();
-        file(THIRD).create("theirs", Role.READ);
+        file(THIRD).create("theirs", Role.READ, List.of());
 
         assertThat(create("ours", copies)).singleElement().asString().contains("has changed meanwhile");
         assertThat(file(THIRD).read().tokens()).extracting(Token::name).containsExactly("theirs");

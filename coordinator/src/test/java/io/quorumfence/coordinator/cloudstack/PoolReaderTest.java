@@ -32,8 +32,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The link is a stand-in, so no address of a pool is reached. */
 class PoolReaderTest {
-    private static final CloudHost HOST =
-            new CloudHost("1", "kvm1.example.org", "192.0.2.1", "c", "Up", "Enabled", false, List.of(), List.of(), 0);
+    private static final CloudHost HOST = new CloudHost(
+            "1",
+            "kvm1.example.org",
+            "192.0.2.1",
+            "c",
+            "Up",
+            "Enabled",
+            false,
+            List.of(),
+            List.of(),
+            0,
+            CloudHost.Guests.NONE);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

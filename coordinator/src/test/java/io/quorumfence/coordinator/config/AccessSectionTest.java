@@ -34,7 +34,7 @@ class AccessSectionTest {
 
     @Test
     void anEmptySectionLeavesTheApiOpen() throws IOException {
-        assertThat(read("")).isEqualTo(AccessConfig.OPEN);
+        assertThat(read("")).isEqualTo(Configs.OPEN);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.quorumfence.coordinator.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
@@ -86,7 +85,7 @@ class ConfigReaderTest {
         String least = shipped.substring(0, from) + shipped.substring(to, shipped.indexOf("# The history"));
         CoordinatorConfig defaults = read(least);
         assertThat(full.access().networkWarnings()).isEmpty();
-        assertThat(defaults).isEqualTo(full.with(AccessConfig.OPEN));
+        assertThat(defaults).isEqualTo(Configs.with(full, Configs.OPEN));
         assertThat(defaults.limits()).isEqualTo(AgentLimits.standard());
         assertThat(defaults.permitTtl()).isEqualTo(Duration.ofMinutes(2));
     }

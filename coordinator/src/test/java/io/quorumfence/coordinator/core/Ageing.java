@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.core;
 
 import io.quorumfence.coordinator.core.status.HostView;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the ages of a view grow, as they do when nothing new is seen. */
@@ -30,7 +31,10 @@ final class Ageing {
                 view.vms(),
                 view.suspectAfterMs(),
                 view.work(),
-                view.lastRefusal());
+                view.lastRefusal(),
+                List.of(),
+                false,
+                false);
     }
 
     private static @Nullable Long plus(@Nullable Long ageMs, long ms) {

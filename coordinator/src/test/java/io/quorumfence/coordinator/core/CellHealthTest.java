@@ -92,12 +92,17 @@ class CellHealthTest {
     }
 
     private CellHealth health() {
-        return CellHealth.of(view());
+        return of(view());
     }
 
     private CellView view() {
         bench.statuses();
         CellState cell = bench.state.cell(GateBench.CELL).orElseThrow();
         return CellView.of(cell, Policies.judgingAtOnce(), bench.nowNs);
+    }
+
+    static CellHealth of(CellView view) {
+        return CellHealth.of(
+                view, CellAlerts.of(view, FailoverOutlook.of(view), VmRefs.listed(view.state())), List.of());
     }
 }

@@ -20,7 +20,7 @@ class CellHoldTest {
     private CellStatus status() {
         bench.passMs(4_000).statuses();
         return new CellConditions()
-                .next(bench.view(), Optional.empty(), Risks.NONE)
+                .next(bench.view(), Optional.empty(), Risks.NONE, new CoordinatorCensus(List.of()), List.of())
                 .status();
     }
 

@@ -38,7 +38,7 @@ class ConditionsTest {
 
     private CellPicture picture() {
         bench.passMs(4_000).statuses();
-        return conditions.next(bench.view(), Optional.empty(), Risks.NONE);
+        return conditions.next(bench.view(), Optional.empty(), Risks.NONE, new CoordinatorCensus(List.of()), List.of());
     }
 
     private static HostCondition host(CellPicture picture, HostDouble host) {

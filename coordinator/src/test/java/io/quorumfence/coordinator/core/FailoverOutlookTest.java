@@ -55,7 +55,7 @@ class FailoverOutlookTest {
         bench.silent.add(bench.h3.id);
         unprovable(bench.h3).forEach(HostDouble.View::suspected);
         assertThat(outlook().survives()).isZero();
-        assertThat(CellHealth.of(view()).problems().get(0)).contains("run qf host confirm-dead h3 --why TEXT.");
+        assertThat(CellHealthTest.of(view()).problems().get(0)).contains("run qf host confirm-dead h3 --why TEXT.");
     }
 
     @Test

@@ -297,7 +297,7 @@ class GateFlowTest {
 
     @Test
     void aDestinationThatAloneHasLostItsStoragesIsUnfit() {
-        bench.vmEnded().h2.alerts.add(new AgentStatus.Alert("storage-majority-lost", "", 0));
+        bench.vmEnded().h2.alerts.add(new AgentStatus.Alert("storage-majority-lost", "", 0, null, List.of()));
         bench.ask();
         assertThat(bench.verdict().code()).isEqualTo("destination-unfit");
         assertThat(bench.text()).contains("storage majority");
@@ -306,7 +306,8 @@ class GateFlowTest {
     @Test
     void anOutageOfAllHostsIsNotHeldAgainstTheDestination() {
         List.of(bench.h1, bench.h2, bench.h3)
-                .forEach(host -> host.alerts.add(new AgentStatus.Alert("storage-majority-lost", "", 0)));
+                .forEach(host ->
+                        host.alerts.add(new AgentStatus.Alert("storage-majority-lost", "", 0, null, List.of())));
         bench.vmEnded().ask().hostSays(Word.ABSENT);
         assertThat(rungAsked()).isEqualTo("host-says");
     }
@@ -314,7 +315,7 @@ class GateFlowTest {
     @Test
     void aDestinationsStoragesMayReturnWhileTheRequestWaitsForAProof() {
         bench.suspectedByAll(9_000).ask();
-        bench.h2.alerts.add(new AgentStatus.Alert("storage-majority-lost", "", 0));
+        bench.h2.alerts.add(new AgentStatus.Alert("storage-majority-lost", "", 0, null, List.of()));
         bench.runMs(2_000);
         assertThat(bench.verdict().word()).isEqualTo("PENDING");
     }

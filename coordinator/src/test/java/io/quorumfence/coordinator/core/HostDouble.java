@@ -81,7 +81,8 @@ final class HostDouble {
                                         bestEffort.contains(vm) ? "best-effort" : "",
                                         awaitsWrite))
                                 .toList(),
-                        vmsComplete),
+                        vmsComplete,
+                        null),
                 record,
                 new AgentStatus.Cluster(3, "joined"),
                 alerts,

@@ -22,7 +22,7 @@ class StorageOutlookTest {
     void aHealthyCephOnThreeHostsSurvivesOneFailure() {
         bench.hosts.values().forEach(host -> host.redundancy = List.of(HEALTHY));
 
-        assertThat(CellHealth.of(view()).level()).isEqualTo(CellHealth.Level.HEALTHY);
+        assertThat(CellHealthTest.of(view()).level()).isEqualTo(CellHealth.Level.HEALTHY);
         assertThat(FailoverOutlook.of(view()))
                 .extracting(FailoverOutlook::survives, FailoverOutlook::limit)
                 .containsExactly(1, "Ceph may stop while 2 of its hosts are down");
@@ -42,7 +42,7 @@ class StorageOutlookTest {
         bench.h2.redundancy = List.of(Redundancy.of("Ceph", 0, "33 placement groups would stop serving", null));
         bench.h3.redundancy = bench.h2.redundancy;
 
-        assertThat(CellHealth.of(view()).problems())
+        assertThat(CellHealthTest.of(view()).problems())
                 .containsExactly("Ceph cannot do without h2 or h3 now: 33 placement groups would stop serving."
                         + " [storage-needs-host]");
         assertThat(FailoverOutlook.of(view()))
@@ -63,10 +63,10 @@ class StorageOutlookTest {
     @Test
     void onlyAQuestionThatHasFailedRaisesAnAlert() {
         bench.h1.redundancy = List.of(Redundancy.unknown("Ceph", ""));
-        assertThat(CellHealth.of(view()).problems()).isEmpty();
+        assertThat(CellHealthTest.of(view()).problems()).isEmpty();
 
         bench.h1.redundancy = List.of(Redundancy.unknown("Ceph", "install ceph-common"));
-        assertThat(CellHealth.of(view()).problems())
+        assertThat(CellHealthTest.of(view()).problems())
                 .containsExactly(
                         "It is not known whether Ceph can do without h1: install ceph-common. [storage-unchecked]");
     }
@@ -76,7 +76,10 @@ class StorageOutlookTest {
         runEtcdOnH2AsTheThirdStorage();
 
         assertThat(FailoverOutlook.of(view()).survives()).isEqualTo(2);
-        assertThat(CellHealth.of(view()).problems()).singleElement().asString().contains("storage-needs-host");
+        assertThat(CellHealthTest.of(view()).problems())
+                .singleElement()
+                .asString()
+                .contains("storage-needs-host");
     }
 
     @Test
@@ -91,7 +94,7 @@ class StorageOutlookTest {
     @ValueSource(strings = {"storage-lost", "storage-majority-lost"})
     void anEtcdSetsALimitWhileOtherStoragesHang(String alert) {
         runEtcdOnH2AsTheThirdStorage();
-        bench.h1.alerts.add(new AgentStatus.Alert(alert, "no answer", 0));
+        bench.h1.alerts.add(new AgentStatus.Alert(alert, "no answer", 0, null, List.of()));
 
         assertThat(FailoverOutlook.of(view()).limit()).isEqualTo("etcd would stop without h2");
     }

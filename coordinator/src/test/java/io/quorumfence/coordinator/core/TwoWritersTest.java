@@ -33,7 +33,9 @@ class TwoWritersTest {
 
     private CellStatus after(int seconds) {
         bench.passMs(1_000).statuses();
-        CellStatus status = conditions.next(bench.view(), recovery, Risks.NONE).status();
+        CellStatus status = conditions
+                .next(bench.view(), recovery, Risks.NONE, new CoordinatorCensus(List.of()), List.of())
+                .status();
         return seconds == 1 ? status : after(seconds - 1);
     }
 
@@ -67,7 +69,7 @@ class TwoWritersTest {
         after(1);
         switch (how) {
             case "silent" -> bench.silent.add(bench.h1.id);
-            case "frozen" -> bench.h1.alerts.add(new AgentStatus.Alert("vms-frozen", "", 0));
+            case "frozen" -> bench.h1.alerts.add(new AgentStatus.Alert("vms-frozen", "", 0, null, List.of()));
             case "incomplete" -> bench.h1.vmsComplete = false;
             default -> bench.h1.vmState = how;
         }
@@ -107,7 +109,7 @@ class TwoWritersTest {
 
     @Test
     void closedStoragesAreCriticalToo() {
-        AgentStatus.Alert closed = new AgentStatus.Alert("storages-changed", "closed", 0);
+        AgentStatus.Alert closed = new AgentStatus.Alert("storages-changed", "closed", 0, null, List.of());
         bench.h1.alerts.add(closed);
         assertThat(after(1).verdict()).isEqualTo(Health.DEGRADED);
         bench.h2.alerts.add(closed);

@@ -31,7 +31,12 @@ public final class FakeChat {
                         .listen(0, "127.0.0.1"))
                 .actualPort();
         Path url = Files.writeString(directory.resolve("chat-url"), "http://127.0.0.1:" + port + "/hook");
-        receiver = new Receiver("chat", Severity.CRITICAL, new Receiver.Chat(url), Optional.empty());
+        receiver = new Receiver(
+                "chat",
+                Severity.CRITICAL,
+                new Receiver.Chat(url),
+                Optional.empty(),
+                new Receiver.Options(Optional.empty(), Optional.empty(), false));
     }
 
     public CoordinatorConfig addedTo(CoordinatorConfig c) {

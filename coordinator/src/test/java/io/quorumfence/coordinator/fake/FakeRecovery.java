@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.fake;
 import static java.util.Objects.requireNonNull;
 
 import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -68,8 +69,11 @@ public final class FakeRecovery implements AutoCloseable {
             agent.calls.put(RecoveryCalls.MIGRATE, this::migrate);
             agent.calls.put(RecoveryCalls.EDIT, body -> edit(agent.host().value(), body));
         }
-        coordinator = Coordinator.start(rig.config("recovery.db")
-                .recovering(Map.of(FakeCell.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART))));
+        coordinator = Coordinator.start(
+                Configs.recovering(
+                        rig.config("recovery.db"),
+                        Map.of(FakeCell.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART))),
+                Optional.empty());
     }
 
     public String url() {
@@ -102,7 +106,16 @@ public final class FakeRecovery implements AutoCloseable {
         JsonObject last = json(new RecoveryCalls.Report(
                 new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, own.since(0)),
                 new RecoveryCalls.Capacity(
-                        "", 3_584, 3_584, List.of(), List.of(), new RecoveryCalls.Survey(List.of(), List.of()))));
+                        "",
+                        3_584,
+                        3_584,
+                        List.of(),
+                        List.of(),
+                        new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null)),
+                null,
+                null,
+                null,
+                null));
         AtomicBoolean isSent = new AtomicBoolean();
         rig.cell
                 .agent(host.value())
@@ -151,19 +164,24 @@ public final class FakeRecovery implements AutoCloseable {
     private synchronized JsonObject report(HostId host) {
         RecoveryCalls.Survey survey = older.contains(host.value())
                 ? null
-                : new RecoveryCalls.Survey(List.of(), catalog.isDrained(host) ? shutOff : List.of());
+                : new RecoveryCalls.Survey(
+                        List.of(), catalog.isDrained(host) ? shutOff : List.of(), null, null, null, null, null);
         List<MigrationReport.Transfer> transfers =
                 Stream.ofNullable(sending.get(host)).toList();
         List<RecoveryCalls.Migrate> orders = transfers.stream()
-                .map(one ->
-                        new RecoveryCalls.Migrate(one.vm(), new HostId("h2"), RecoveryCalls.Transport.SSH, "", false))
+                .map(one -> new RecoveryCalls.Migrate(
+                        one.vm(), new HostId("h2"), RecoveryCalls.Transport.SSH, "", false, null))
                 .toList();
         MigrationReport migration =
                 new MigrationReport(transfers, List.of(new MigrationReport.Link("a", 1_000L, null)), List.of());
         return json(new RecoveryCalls.Report(
                 new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, catalog.since(0)),
                 new RecoveryCalls.Capacity(
-                        "", 3_584, 3_584, List.of(), orders, survey == null ? null : survey.with(migration))));
+                        "", 3_584, 3_584, List.of(), orders, survey == null ? null : survey.with(migration)),
+                null,
+                null,
+                null,
+                null));
     }
 
     private synchronized Optional<JsonObject> edit(String host, JsonObject body) {

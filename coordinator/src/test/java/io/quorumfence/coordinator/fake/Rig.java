@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.fake;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.CoordinatorConfig.Listen;
 import io.quorumfence.coordinator.config.CoordinatorConfig.Polling;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** A real coordinator, on a free port, in front of a cell of fake agents. */
@@ -43,7 +45,7 @@ public final class Rig implements AutoCloseable {
 
     /** A further coordinator of the same cell. */
     public Coordinator another(String history) {
-        return Coordinator.start(config(history));
+        return Coordinator.start(config(history), Optional.empty());
     }
 
     public CoordinatorConfig config(String history) {
@@ -59,8 +61,11 @@ public final class Rig implements AutoCloseable {
                 Duration.ofMinutes(2),
                 CoordinatorConfig.Throttle.standard(),
                 new Polling(Duration.ofMillis(500), Duration.ofMillis(30)),
-                // Generous: a closed port is refused at once, and a busy machine must not look like a lost host.
-                new AgentLimits(10_000, 10_000, 10_000, 16));
+                new AgentLimits(10_000, 10_000, 10_000, 16),
+                Configs.OPEN,
+                Map.of(),
+                Map.of(),
+                Map.of());
     }
 
     /** The same coordinator after a restart: same history, nothing else. */

@@ -5,6 +5,7 @@ import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.TokenFile;
 import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.CellId;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -16,8 +17,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +41,7 @@ public final class SecuredCoordinator implements AutoCloseable {
         this.rig = rig;
         tokenFile = directory.resolve("tokens");
         for (Role role : Role.values()) {
-            secrets.put(role, new TokenFile(tokenFile).create(role.word() + "-user", role));
+            secrets.put(role, new TokenFile(tokenFile).create(role.word() + "-user", role, List.of()));
         }
         TlsFiles server = rig.authority.files("localhost");
         AccessConfig access = new AccessConfig(
@@ -47,10 +50,10 @@ public final class SecuredCoordinator implements AutoCloseable {
                 server.ca(),
                 Map.of("cloud", Role.GATE),
                 requestsPerSecond);
-        coordinator =
-                Coordinator.start(rig.config(directory.resolve("secured.db").toString())
-                        .with(access)
-                        .recovering(recovery));
+        coordinator = Coordinator.start(
+                Configs.recovering(
+                        Configs.with(rig.config(directory.resolve("secured.db").toString()), access), recovery),
+                Optional.empty());
         http = client(null);
         Waits.until(
                 "all agents are polled",

@@ -41,6 +41,7 @@ class ApiReaderTest {
                 Map.of("id", "db"),
                 null,
                 List.of(),
+                null,
                 null);
         HostDetail detail = new HostDetail(host, "c", null, null, null, null, List.of(), List.of(), null, List.of(vm));
         Receipts.VmClass changed = new Receipts.VmClass("id", "ignore", List.of("h2"));

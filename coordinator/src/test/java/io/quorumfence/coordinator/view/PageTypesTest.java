@@ -44,7 +44,7 @@ class PageTypesTest {
             Map.entry("Audit", Audit.class),
             Map.entry("IncidentList", IncidentSummary.IncidentList.class),
             Map.entry("HookPage", HostReports.HookPage.class),
-            Map.entry("ShadowPage", HostReports.ShadowPage.class));
+            Map.entry("ShadowPage", ShadowPage.class));
 
     private static final Map<String, Set<Class<?>>> SCALARS = Map.of(
             "string", Set.of(String.class),
@@ -152,4 +152,18 @@ class PageTypesTest {
             return isLeftOut ? "absent" : "null";
         }
     }
+
+    /** {@code GET /v1/shadow}, which the coordinator only passes on. */
+    record ShadowPage(List<CellShadow> cells) {}
+
+    record CellShadow(String cell, List<HostShadow> hosts) {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record HostShadow(
+            String host,
+            boolean answers,
+            @Nullable String trouble,
+            @Nullable List<Withheld> withheld) {}
+    /** An action that the agent would have taken. */
+    record Withheld(String at, String what, String why) {}
 }

@@ -1,13 +1,11 @@
 package io.quorumfence.agent.api;
 
 import io.quorumfence.agent.shell.ReplyRouter;
-import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServer;
@@ -57,24 +55,16 @@ public final class AgentApi implements Deployable {
     private final ApiSources sources;
     private final LongSupplier storageLatencyMs;
     private final Consumer<Observation> inbox;
-    private final Promise<Void> bound = Promise.promise();
     private final List<HttpServer> servers = new ArrayList<>();
     private final Map<String, String> complaints = new HashMap<>();
 
     private final ReplyRouter replies;
     private boolean closing;
 
-    /** @param inbox takes observations on the event loop; must not block */
-    public AgentApi(ApiSettings settings, ApiSources sources, Consumer<Observation> inbox) {
-        this(settings, sources, inbox, () -> 0);
-    }
-
-    /** With gate calls that wait longer on slow storage; {@code storageLatencyMs} must not block. */
-    public AgentApi(
-            ApiSettings settings, ApiSources sources, Consumer<Observation> inbox, LongSupplier storageLatencyMs) {
-        this(settings, sources, inbox, storageLatencyMs, new ReplyRouter(1));
-    }
-
+    /**
+     * @param inbox takes observations on the event loop; must not block
+     * @param storageLatencyMs lets gate calls wait longer on slow storage; must not block
+     */
     public AgentApi(
             ApiSettings settings,
             ApiSources sources,
@@ -107,16 +97,6 @@ public final class AgentApi implements Deployable {
     public Future<?> undeploy(Context own) {
         closing = true;
         return Future.join(servers.stream().map(HttpServer::close).toList());
-    }
-
-    /** Completes when every address is served. */
-    public Future<Void> bound() {
-        return bound.future();
-    }
-
-    /** Hands the core's reply to whoever waits for it; one that comes too late is dropped. */
-    public void accept(ReplyCommand reply) {
-        replies.deliver(reply);
     }
 
     private void bind(Vertx vertx, Router router, String address) {
@@ -159,9 +139,6 @@ public final class AgentApi implements Deployable {
             // Not earlier, where it would compete with the first heartbeat.
             vertx.executeBlocking(Executors.callable(Messages::prepare), false)
                     .onFailure(e -> LOG.error("the message types cannot be prepared", e));
-        }
-        if (servers.size() == settings.addresses().size()) {
-            bound.tryComplete();
         }
     }
 

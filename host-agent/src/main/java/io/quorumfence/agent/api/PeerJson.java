@@ -65,11 +65,7 @@ public final class PeerJson {
         return new OpinionQuestion(body.suspect(), body.life().toModel());
     }
 
-    public static JsonObject encode(OpinionQuestion question, Opinion opinion) {
-        return encode(question, opinion, false);
-    }
-
-    static JsonObject encode(OpinionQuestion question, Opinion opinion, boolean distrustsDevice) {
+    public static JsonObject encode(OpinionQuestion question, Opinion opinion, boolean distrustsDevice) {
         return write(new PeerMessages.OpinionResponse(
                 VERSION, question.suspect, LifeBody.of(question.life), opinion, distrustsDevice ? true : null));
     }

@@ -40,72 +40,6 @@ public record AgentConfig(
         notices = List.copyOf(notices);
     }
 
-    /** Without a health command. */
-    public AgentConfig(
-            CellConfig cell,
-            Path run,
-            Path journal,
-            Optional<Path> watchdogPath,
-            Ports ports,
-            Security security,
-            Ssh ssh,
-            Vms vms,
-            SelfFence selfFence,
-            Alerting alerting,
-            Power power,
-            Optional<Blocklisting> blocklisting,
-            Path hookFile,
-            List<String> notices) {
-        this(
-                cell,
-                run,
-                journal,
-                watchdogPath,
-                ports,
-                security,
-                ssh,
-                vms,
-                selfFence,
-                alerting,
-                power,
-                blocklisting,
-                hookFile,
-                notices,
-                Health.NONE);
-    }
-
-    /** Without Ceph's blocklist or a health command. */
-    public AgentConfig(
-            CellConfig cell,
-            Path run,
-            Path journal,
-            Optional<Path> watchdogPath,
-            Ports ports,
-            Security security,
-            Ssh ssh,
-            Vms vms,
-            SelfFence selfFence,
-            Alerting alerting,
-            Power power,
-            Path hookFile,
-            List<String> notices) {
-        this(
-                cell,
-                run,
-                journal,
-                watchdogPath,
-                ports,
-                security,
-                ssh,
-                vms,
-                selfFence,
-                alerting,
-                power,
-                Optional.empty(),
-                hookFile,
-                notices);
-    }
-
     /** Listening ports, the same on every plane. */
     public record Ports(int http, int datagram, int cluster) {}
 
@@ -153,26 +87,7 @@ public record AgentConfig(
             List<String> gracefulCommand,
             List<String> restartCommand,
             Optional<Duration> lostAfter,
-            boolean resetsForHangs) {
-        public SelfFence(
-                Trigger trigger,
-                Path sysrq,
-                List<String> rebootCommand,
-                List<String> gracefulCommand,
-                List<String> restartCommand,
-                Optional<Duration> lostAfter) {
-            this(trigger, sysrq, rebootCommand, gracefulCommand, restartCommand, lostAfter, false);
-        }
-
-        public SelfFence(
-                Trigger trigger,
-                Path sysrq,
-                List<String> rebootCommand,
-                List<String> gracefulCommand,
-                List<String> restartCommand) {
-            this(trigger, sysrq, rebootCommand, gracefulCommand, restartCommand, Optional.empty());
-        }
-    }
+            boolean resetsForHangs) {}
 
     /** What a reboot begins with; the watchdog follows in any case. */
     public enum Trigger {
@@ -238,14 +153,6 @@ public record AgentConfig(
             Map<HostId, List<InetAddress>> hosts,
             boolean earlyProof,
             boolean markOsdsDown) {
-        public Blocklisting(
-                Path cephConf,
-                String user,
-                Optional<Path> keyring,
-                Duration timeout,
-                Map<HostId, List<InetAddress>> hosts) {
-            this(cephConf, user, keyring, timeout, hosts, true, false);
-        }
 
         public Blocklisting {
             hosts = Map.copyOf(hosts);

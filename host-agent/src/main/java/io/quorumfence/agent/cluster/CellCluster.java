@@ -3,9 +3,6 @@ package io.quorumfence.agent.cluster;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.quorumfence.agent.api.MemberTls;
 import io.quorumfence.agent.host.Threads;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -16,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,21 +31,12 @@ public final class CellCluster {
 
     private final ClusterSettings settings;
     private final Optional<MemberTls> tls;
-    private final Promise<Void> closed = Promise.promise();
-    /** Once it is shut down, it drops further tasks. */
-    private final ScheduledExecutorService starter = new ScheduledThreadPoolExecutor(
-            1, task -> Threads.daemon("qf-cluster", task), new ThreadPoolExecutor.DiscardPolicy());
+    final ScheduledExecutorService starter =
+            new ScheduledThreadPoolExecutor(1, task -> Threads.daemon("qf-cluster", task));
 
-    private volatile @Nullable ClusterNode joined;
+    volatile @Nullable ClusterNode joined;
     private volatile boolean started;
-    private volatile boolean closing;
     private String lastFailure = "";
-
-    /** A member without TLS, which anybody who reaches its port can join. The agent does not use it. */
-    public CellCluster(ClusterSettings settings) {
-        this.settings = settings;
-        tls = Optional.empty();
-    }
 
     /** A member that talks only to holders of a host's certificate. */
     public CellCluster(ClusterSettings settings, MemberTls tls) {
@@ -82,40 +69,12 @@ public final class CellCluster {
         if (members > 0) {
             return new ClusterStatus(ClusterStatus.State.JOINED, members);
         }
-        boolean on = started && !closing;
-        return new ClusterStatus(on ? ClusterStatus.State.JOINING : ClusterStatus.State.OFF, 0);
-    }
-
-    /** Leaves; the returned future completes when everything of it has ended. */
-    public Future<Void> close() {
-        closing = true;
-        starter.execute(() -> {
-            try {
-                leave();
-            } finally {
-                starter.shutdown();
-                closed.tryComplete();
-            }
-        });
-        return closed.future();
+        return new ClusterStatus(started ? ClusterStatus.State.JOINING : ClusterStatus.State.OFF, 0);
     }
 
     Optional<ClusterLocks> locks() {
         ClusterNode now = joined;
         return now != null && now.isRunning() ? Optional.of(now.locks()) : Optional.empty();
-    }
-
-    /** For tests: the cluster's part of this process dies without a word to the others. */
-    void terminate() {
-        ClusterNode now = joined;
-        if (now != null) {
-            now.hazelcast().getLifecycleService().terminate();
-        }
-    }
-
-    /** The clustered Vert.x, for tests that measure what its own lock is worth. */
-    Optional<Vertx> vertx() {
-        return Optional.ofNullable(joined).map(ClusterNode::vertx);
     }
 
     /** Joins whenever nothing is joined: at the start, after a failure, after Hazelcast has given itself up. */
@@ -126,7 +85,7 @@ public final class CellCluster {
                 LOG.warn("the Hazelcast member of cell {} stopped; it joins again", settings.cell());
                 leave();
             }
-            if (joined == null && !closing) {
+            if (joined == null) {
                 join();
             }
         } catch (Exception e) { // Future.await throws checked exceptions that it does not declare.
@@ -156,7 +115,7 @@ public final class CellCluster {
         }
     }
 
-    private void leave() {
+    void leave() {
         ClusterNode now = joined;
         joined = null;
         if (now != null) {

@@ -132,11 +132,6 @@ public final class CourtesyLock {
         }
     }
 
-    /** Ends the thread; the cluster frees what it held. */
-    public void close() {
-        thread.shutdownNow();
-    }
-
     /** Takes the local lock; an answer means that the caller does not wait for the cluster. */
     private Optional<LockAnswer> enter(Hold hold, ClusterLocks locks) {
         synchronized (holds) {

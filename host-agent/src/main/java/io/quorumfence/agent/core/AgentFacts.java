@@ -16,7 +16,6 @@ import io.quorumfence.record.CellRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -47,19 +46,9 @@ public final class AgentFacts {
         return state.lease.isEndPromised() && (!state.inventory.isComplete() || state.inventory.listsProtected());
     }
 
-    public static boolean leaseLives(AgentState state, long nowNs) {
-        return state.lease.lives(nowNs);
-    }
-
     /** Whether the host has frozen its VMs and waits for a new lease. */
     public static boolean isFrozen(AgentState state) {
         return state.lease.isFrozen();
-    }
-
-    /** What the time rung says of a host, in words. */
-    public static String outlook(AgentState state, HostId host) {
-        return state.fencing.outlook(
-                host, record(state).host(host).orElseThrow().incarnation());
     }
 
     /** The present life, joined or not; empty before one has begun. */
@@ -70,20 +59,6 @@ public final class AgentFacts {
     /** Time left of the lease, 0 without a live one. */
     public static double leaseRemainingSeconds(AgentState state, long nowNs) {
         return state.lease.lives(nowNs) ? (state.lease.endNs() - nowNs) / 1e9 : 0;
-    }
-
-    /**
-     * Whether nothing is near that a late tick could make late: no suspect, no work, no open request, and more than
-     * half of the lease is left.
-     */
-    public static boolean isQuiet(AgentState state, long nowNs) {
-        return state.lease.lives(nowNs)
-                && 2 * (state.lease.endNs() - nowNs) > state.context.timing().selfNs()
-                && state.detector.suspects().isEmpty()
-                && state.fencing.isIdle()
-                && !state.fencing.isPowerFencing()
-                && !state.permits.isGateWaiting()
-                && !state.witness.isWaiting();
     }
 
     /** Whether the keeper holds a finite expiry and both majorities know. */
@@ -102,13 +77,6 @@ public final class AgentFacts {
                                 .flatMap(record -> record.host(host).filter(record::isOver))
                                 .isEmpty())
                 || isArmed(state);
-    }
-
-    /** @deprecated An agent may end at any time, because the stand-in keeps the lease. */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static boolean mayLeave(AgentState state) {
-        return true;
     }
 
     /** Whether the cell knows that this host is shut down. */
@@ -137,11 +105,6 @@ public final class AgentFacts {
 
     public static int suspects(AgentState state) {
         return state.detector.suspects().size();
-    }
-
-    /** Where this host's work on a suspect stands, in a word; empty when it does none. */
-    public static String workStage(AgentState state, HostId host) {
-        return state.fencing.stage(host);
     }
 
     /** Whether the hook is set to enforce, and libvirt calls it. */
@@ -183,13 +146,6 @@ public final class AgentFacts {
 
     public static boolean isSuspect(AgentState state, HostId host) {
         return state.detector.isSuspected(host);
-    }
-
-    /** Start of the newest round that renewed by storage, on the host's own clock; empty when none did in this life. */
-    public static OptionalLong storageRenewedNs(AgentState state) {
-        return state.local.isJoined() && state.lease.status().storageNs() != Timing.NEVER
-                ? OptionalLong.of(state.lease.status().storageNs())
-                : OptionalLong.empty();
     }
 
     /** Start of the newest round that renewed in either way; far in the past unless the host is joined. */

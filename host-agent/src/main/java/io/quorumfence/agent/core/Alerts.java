@@ -27,16 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class Alerts {
     private Alerts() {}
 
-    /** One alert: a stable code and one line. */
-    public record Alert(String code, String text) {}
-
-    /** The alerts that stand. */
-    public static List<Alert> standing(AgentState s, long nowNs) {
-        return collect(s, nowNs).stream()
-                .map(alert -> new Alert(alert.code(), alert.text()))
-                .toList();
-    }
-
     /** The same, as the status shows them. */
     public static List<StatusMessage.Alert> withSubjects(AgentState s, long nowNs) {
         return collect(s, nowNs).stream()

@@ -17,7 +17,6 @@ import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.Terms;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.VmTraits;
-import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.RecordMessage;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.LinkedHashMap;
@@ -43,33 +42,18 @@ public final class StatusReport {
         this.nowNs = nowNs;
     }
 
-    /** The report in plain maps, lists, strings and numbers. */
-    public static Map<String, @Nullable Object> of(AgentState state, long nowNs) {
-        return Messages.toMap(message(state, null, nowNs));
-    }
-
-    /** The report, with the caller's view of the Hazelcast cluster if it has one. */
-    public static StatusMessage message(AgentState state, StatusMessage.@Nullable Cluster cluster, long nowNs) {
-        return message(state, cluster, UnaryOperator.identity(), nowNs);
-    }
-
-    /** The same, where {@code alerts} makes the report's alerts from those of the core. */
+    /**
+     * @param cluster the caller's view of the Hazelcast cluster
+     * @param alerts makes the report's alerts from those of the core
+     * @param record null for a caller that adds the cell record itself
+     */
     public static StatusMessage message(
             AgentState state,
             StatusMessage.@Nullable Cluster cluster,
             UnaryOperator<List<StatusMessage.Alert>> alerts,
+            @Nullable RecordMessage record,
             long nowNs) {
-        RecordMessage record = state.replica.known().map(RecordMessage::of).orElse(null);
         return new StatusReport(state, nowNs).all(cluster, alerts, record);
-    }
-
-    /** The same for a caller that adds the cell record itself. */
-    public static StatusMessage withoutRecord(
-            AgentState state,
-            StatusMessage.@Nullable Cluster cluster,
-            UnaryOperator<List<StatusMessage.Alert>> alerts,
-            long nowNs) {
-        return new StatusReport(state, nowNs).all(cluster, alerts, null);
     }
 
     private StatusMessage all(

@@ -15,7 +15,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpResponseExpectation;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.TrustOptions;
@@ -25,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /** Reads the HTTP pages of a cell's agents with this host's certificate. */
 public final class AgentPages implements AutoCloseable {
@@ -132,12 +130,6 @@ public final class AgentPages implements AutoCloseable {
                 .send()
                 .expecting(HttpResponseExpectation.SC_OK)
                 .map(HttpResponse::bodyAsJsonObject);
-    }
-
-    /** The objects in one of a page's arrays. */
-    public static List<JsonObject> objects(JsonObject page, String key) {
-        JsonArray array = page.getJsonArray(key, new JsonArray());
-        return IntStream.range(0, array.size()).mapToObj(array::getJsonObject).toList();
     }
 
     @Override

@@ -152,11 +152,6 @@ public final class Libvirt {
         }
     }
 
-    /** The connection of a user with one thread, for calls whose failure must not cost it any events. */
-    public LibvirtClient current() throws IOException {
-        return Optional.ofNullable(idle.peek()).orElseThrow(() -> new IOException("libvirt is not connected"));
-    }
-
     /** Closes the connections that no call is using. */
     public void disconnect() {
         Stream.generate(idle::poll).takeWhile(Objects::nonNull).forEach(LibvirtClient::disconnect);

@@ -35,8 +35,6 @@ public class LibvirtClient extends Connect {
     public static final int ALL = 0;
     public static final int ACTIVE = 1;
     public static final int PAUSED = ACTIVE | (1 << 5);
-    /** Crashed, suspended or shutting down. */
-    public static final int HALTED = ACTIVE | (1 << 7);
 
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtClient.class);
     private static final int EVENT_LIFECYCLE = 0;
@@ -136,7 +134,7 @@ public class LibvirtClient extends Connect {
         return id;
     }
 
-    /** @param which {@link #ALL}, {@link #ACTIVE}, or one or both of {@link #PAUSED} and {@link #HALTED} */
+    /** @param which {@link #ALL}, {@link #ACTIVE} or {@link #PAUSED} */
     public <T> T withDomains(int which, Function<Stream<DomainHandle>, T> use) throws IOException {
         return withStatuses(which, found -> use.apply(found.keySet().stream()));
     }

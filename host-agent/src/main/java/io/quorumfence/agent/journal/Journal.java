@@ -158,11 +158,6 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Lines that wait. */
-    public int backlog() {
-        return queued.get();
-    }
-
     /** Writes what waits, for two seconds at most. */
     @Override
     public void close() {

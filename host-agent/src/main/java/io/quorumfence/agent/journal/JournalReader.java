@@ -22,16 +22,6 @@ public final class JournalReader {
 
     private JournalReader() {}
 
-    /**
-     * Reads all files of a directory, or one file of it. Lines that are not whole are passed over;
-     * {@link JournalCheck} finds them.
-     *
-     * @throws IllegalArgumentException with the file and the line, when an event or an observation cannot be read
-     */
-    public static void read(Path directory, Consumer<JournalLine> into) throws IOException {
-        read(directory, into, () -> {});
-    }
-
     /** @param passedOver runs for each line that is cut off or damaged */
     static void read(Path directory, Consumer<JournalLine> into, Runnable passedOver) throws IOException {
         RecordReader values = new RecordReader();

@@ -472,10 +472,11 @@ public final class AgentProcess {
                 () -> new JsonObject().put("status", "up"),
                 () -> {
                     AgentState state = requireLoop().state();
-                    StatusMessage status = StatusReport.withoutRecord(
+                    StatusMessage status = StatusReport.message(
                             state,
                             local.clusterStatus(),
                             ofCore -> ledger.withAges(alerts.with(ofCore)),
+                            null,
                             clock.nowNs());
                     return new JsonObject(Messages.toMap(status.withImageLock(locks.keptMs())
                                     .withRedundancy(redundancy.latest())

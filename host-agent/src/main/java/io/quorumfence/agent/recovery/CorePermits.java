@@ -1,6 +1,5 @@
 package io.quorumfence.agent.recovery;
 
-import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
@@ -10,9 +9,7 @@ import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,21 +21,12 @@ public final class CorePermits {
     private final Supplier<Optional<CellRecord>> record;
     private final ReplyRouter replies;
 
-    public CorePermits(HostId self, Consumer<Observation> inbox, Supplier<Optional<CellRecord>> record) {
-        this(self, inbox, record, new ReplyRouter(1L << 50));
-    }
-
     public CorePermits(
             HostId self, Consumer<Observation> inbox, Supplier<Optional<CellRecord>> record, ReplyRouter replies) {
         this.replies = replies;
         this.self = self;
         this.inbox = inbox;
         this.record = record;
-    }
-
-    /** Takes the replies to its own calls and passes the others on. */
-    Consumer<ReplyCommand> before(Consumer<ReplyCommand> others) {
-        return reply -> replies.deliver(reply, others);
     }
 
     /** Blocks until the core answers. Empty if the VM may start now. */
@@ -60,15 +48,5 @@ public final class CorePermits {
         try (ReplyRouter.Ticket ticket = replies.open()) {
             inbox.accept(new RequestObservation.EndAsked(ticket.id(), permit, idle));
         }
-    }
-
-    /** The newest record that the agent knows. */
-    Optional<CellRecord> record() {
-        return record.get();
-    }
-
-    /** The redeemed ones, by that record. */
-    public Map<Long, VmId> redeemed() {
-        return new Scan.Cell(record(), Set.of(), false).redeemed(self);
     }
 }

@@ -1,11 +1,8 @@
 package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.recovery.core.HostChecks;
-import io.quorumfence.agent.recovery.core.RecoveryCore;
-import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.core.step.HostInput;
-import io.quorumfence.agent.recovery.core.step.HostRecovery;
 import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.Uplinks;
 import io.quorumfence.agent.recovery.runner.RecoveryRunner;
@@ -47,15 +44,7 @@ public final class HealthWatch {
         this.guests = guests;
     }
 
-    /** Watches for a core that nothing else uses, until the threads are interrupted. For the benchmark. */
-    public static void startAlone(RecoveryCore core, Executor threads, GuestAccess access, HealthSpec spec) {
-        RecoveryRunner runner =
-                new RecoveryRunner(new HostRecovery(core, ""), () -> new Scan.Cell(Optional.empty(), Set.of(), false));
-        start(runner, threads, Optional.of(access), spec);
-        threads.execute(runner);
-    }
-
-    static void start(RecoveryRunner runner, Executor threads, Optional<GuestAccess> access, HealthSpec spec) {
+    public static void start(RecoveryRunner runner, Executor threads, Optional<GuestAccess> access, HealthSpec spec) {
         HealthCommand command = new HealthCommand(spec.command(), spec.timeout());
         runner.serve(
                 HostCommand.RunHealthCommand.class,

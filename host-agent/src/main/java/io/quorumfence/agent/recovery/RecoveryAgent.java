@@ -2,7 +2,6 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
-import io.quorumfence.agent.effect.alert.AlertLedger;
 import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.effect.peer.PathProbe;
 import io.quorumfence.agent.effect.peer.PeerSettings;
@@ -36,7 +35,6 @@ import io.quorumfence.cause.Causes;
 import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.Observation;
@@ -57,7 +55,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -108,17 +105,6 @@ public final class RecoveryAgent {
             Path catalog,
             PeerSettings peers,
             Function<Runnable, Hypervisor> hypervisor) {}
-
-    public RecoveryAgent(Spec spec, CorePermits permits, Consumer<LocalCommand> deliverAlert) {
-        this(spec, permits, deliverAlert, () -> new Scan.Cell(permits.record(), Set.of(), false));
-    }
-
-    /** With a ledger of its own, which reports to {@code deliverAlert}. */
-    public RecoveryAgent(
-            Spec spec, CorePermits permits, Consumer<LocalCommand> deliverAlert, Supplier<Scan.Cell> cell) {
-        this(spec, permits, cell);
-        new AlertLedger(this::alerts, deliverAlert, System::nanoTime).start();
-    }
 
     /** @param cell must not block */
     public RecoveryAgent(Spec spec, CorePermits permits, Supplier<Scan.Cell> cell) {
@@ -331,11 +317,6 @@ public final class RecoveryAgent {
     /** The latest {@link RecoveryCalls.MemoryLimit}; unlimited until a coordinator has sent one. */
     public long commitLimitMiB() {
         return runner.published().commitLimitMiB();
-    }
-
-    /** Takes the core's replies to recovery and passes the others on. */
-    public Consumer<ReplyCommand> before(Consumer<ReplyCommand> others) {
-        return permits.before(others);
     }
 
     /** Passes the API's requests on, and learns from them which VMs are about to start here. Does not block. */

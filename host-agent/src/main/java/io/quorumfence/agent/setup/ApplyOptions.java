@@ -17,16 +17,9 @@ public record ApplyOptions(
         Set<String> ignored,
         boolean replaceAuthority,
         boolean rotateSshKey) {
-    static final ApplyOptions NONE = new ApplyOptions(false, false, false, Set.of(), Set.of());
 
     public ApplyOptions {
         off = Set.copyOf(off);
         ignored = Set.copyOf(ignored);
-    }
-
-    /** Keeps the authority and the SSH fencing key. */
-    public ApplyOptions(
-            boolean overwrite, boolean renewCertificates, boolean rotateMacKey, Set<String> off, Set<String> ignored) {
-        this(overwrite, renewCertificates, rotateMacKey, off, ignored, false, false);
     }
 }

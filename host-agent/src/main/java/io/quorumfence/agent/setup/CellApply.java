@@ -9,10 +9,6 @@ import java.util.stream.Stream;
 
 /** Makes a running cell match its file: looks at all hosts, shows the {@link Plan}, and runs its steps in turn. */
 public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
-    /** Returns whether the cell matches afterwards, or would after a dry run. */
-    public boolean run(ApplyOptions options) throws IOException {
-        return run(options, new ApplyReport());
-    }
 
     public boolean run(ApplyOptions options, ApplyReport report) throws IOException {
         Map<ReceiverFile, String> sources = ReceiverFile.readSources(cell);

@@ -69,28 +69,6 @@ public record CellFile(
     /** Each coordinator polls every agent, and a cell rarely loses more than four hosts before one is back. */
     private static final int COORDINATORS_MAX = 5;
 
-    /** A cell file without the keys of {@link Options}. */
-    public CellFile(
-            CellId cell,
-            List<Host> hosts,
-            List<Map<String, ?>> storages,
-            int capacity,
-            List<Host> coordinators,
-            int port,
-            Map<String, ?> recovery,
-            Map<String, ?> agent) {
-        this(
-                cell,
-                hosts,
-                storages,
-                capacity,
-                coordinators,
-                port,
-                recovery,
-                agent,
-                new Options(Optional.empty(), true, Map.of(), Map.of(), Map.of()));
-    }
-
     /**
      * The keys that a running cell needs.
      *
@@ -105,17 +83,7 @@ public record CellFile(
             Map<HostId, Map<String, ?>> agents,
             Map<HostId, String> removed,
             Map<String, ?> coordinator,
-            CellText text) {
-        /** Without the text, so that no host keeps a copy. */
-        public Options(
-                Optional<String> mode,
-                boolean namesCoordinators,
-                Map<HostId, Map<String, ?>> agents,
-                Map<HostId, String> removed,
-                Map<String, ?> coordinator) {
-            this(mode, namesCoordinators, agents, removed, coordinator, CellText.NONE);
-        }
-    }
+            CellText text) {}
 
     /**
      * One host.
@@ -132,10 +100,6 @@ public record CellFile(
         } catch (IOException e) {
             throw StartException.unreadable("cannot read " + Causes.ofFile(path, e), e);
         }
-    }
-
-    static CellFile parse(String name, String text) {
-        return parse(name, new CellText(text, "", name));
     }
 
     static CellFile parse(String name, CellText text) {

@@ -14,7 +14,6 @@ import java.util.regex.Pattern;
  * @param machine the one that runs the command
  */
 public record CellText(String text, String machine, String path) {
-    static final CellText NONE = new CellText("", "", "");
 
     private static final Pattern STAMP = Pattern.compile("(?m)^\\h*#\\h*Revision (\\d+-\\p{XDigit}{8})\\b.*\\R?");
 

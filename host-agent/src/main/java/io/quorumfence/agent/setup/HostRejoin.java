@@ -15,9 +15,6 @@ import java.util.stream.Stream;
 
 /** The plan that gives a reinstalled host its keys and a sibling's configuration, and pins its new ssh host key. */
 public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
-    public void run(CellFile.Host host) throws IOException {
-        run(host, false);
-    }
 
     /** @param replaceAuthority first give the other hosts a new authority, unless the key directory has theirs */
     public void run(CellFile.Host host, boolean replaceAuthority) throws IOException {

@@ -12,10 +12,6 @@ import java.util.function.Predicate;
  * @param operator answers a question with yes or no
  */
 public record Steps(boolean dryRun, Consumer<String> out, Predicate<String> operator) {
-    /** Asks nobody. */
-    public Steps(boolean dryRun, Consumer<String> out) {
-        this(dryRun, out, question -> true);
-    }
 
     boolean confirm(String question) {
         return dryRun || operator.test(question);

@@ -56,12 +56,6 @@ public final class AgentLoop {
     private final Runnable crash;
     private final Supplier<Optional<StandInSpoke>> standIn;
 
-    /** @param crash ends the process at once, after a step that threw; called on the event loop, which it may block */
-    public AgentLoop(
-            Vertx vertx, LongSupplier clock, EventLog log, AgentState initial, Effectors effectors, Runnable crash) {
-        this(vertx, clock, log, initial, effectors, crash, Optional::empty);
-    }
-
     /** @param standIn what the stand-in has noted since the last call; must not block */
     public AgentLoop(
             Vertx vertx,

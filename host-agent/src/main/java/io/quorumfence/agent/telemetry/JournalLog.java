@@ -26,10 +26,6 @@ public final class JournalLog implements EventLog {
     private final DecisionLog decisions;
     private final WithheldActions withheld;
 
-    public JournalLog(AgentConfig config, UUID boot, ReasonLines lines, WithheldActions withheld) {
-        this(config, boot, lines, withheld, new KnownVmNames());
-    }
-
     /** Also teaches {@code names} the names of this host's VMs. */
     public JournalLog(AgentConfig config, UUID boot, ReasonLines lines, WithheldActions withheld, KnownVmNames names) {
         this.names = names;

@@ -13,10 +13,6 @@ public final class ReasonLines {
     private final Syslog syslog;
     private final VmNames names;
 
-    public ReasonLines(Syslog syslog) {
-        this(syslog, VmNames.NONE);
-    }
-
     public ReasonLines(Syslog syslog, VmNames names) {
         this.syslog = syslog;
         this.names = names;

@@ -2,7 +2,6 @@ package io.quorumfence.agent.vmdisk;
 
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
-import io.quorumfence.agent.effect.alert.AlertLedger;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.host.MemoryReading;
@@ -14,7 +13,6 @@ import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.MemorySight;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.Observation;
@@ -48,9 +46,6 @@ public final class DiskAgent {
     public record Heard(
             boolean heard,
             @Size(max = PeerMessages.RECORD_MAX) @Nullable String record) {
-        public Heard(boolean heard) {
-            this(heard, null);
-        }
 
         static Heard of(Optional<CellRecord> known) {
             return new Heard(
@@ -75,13 +70,6 @@ public final class DiskAgent {
     private final DiskPeers peers;
     private final Consumer<Observation> inbox;
     private volatile List<DiskAlert> standing = List.of();
-
-    /** With a ledger of its own, which reports to {@code deliverAlert}. */
-    public DiskAgent(
-            DiskWatch.Spec spec, PeerSettings peers, Consumer<Observation> inbox, Consumer<LocalCommand> deliverAlert) {
-        this(spec, peers, inbox);
-        new AlertLedger(this::alerts, deliverAlert, spec.nowNs()).start();
-    }
 
     public DiskAgent(DiskWatch.Spec spec, PeerSettings peers, Consumer<Observation> inbox) {
         this.spec = spec;

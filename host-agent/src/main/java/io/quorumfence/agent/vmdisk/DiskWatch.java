@@ -65,21 +65,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
             Supplier<DiskSight> sight,
             Disks disks,
             HostVms vms,
-            Supplier<Map<VmId, Map<Long, Long>>> hugeMiB) {
-        public Spec(
-                DiskSettings settings,
-                String uri,
-                Path lane,
-                LongSupplier nowNs,
-                Supplier<DiskSight> sight,
-                Disks disks) {
-            this(settings, uri, lane, nowNs, sight, disks, new HostVms(uri), Map::of);
-        }
-
-        public Spec(DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight) {
-            this(settings, uri, lane, nowNs, sight, new Disks(Map.of("qf-lane", lane)));
-        }
-    }
+            Supplier<Map<VmId, Map<Long, Long>>> hugeMiB) {}
 
     /**
      * Called on the watch's own thread.

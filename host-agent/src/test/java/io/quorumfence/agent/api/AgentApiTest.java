@@ -68,8 +68,8 @@ class AgentApiTest {
 
     @Test
     void aGrantBecomesAnObservationAndItsReplyThePermit() throws Exception {
-        bench.onRequest(
-                asked -> bench.api().accept(new ReplyCommand.ReplyPermit(asked.reply(), permit(PermitStage.GRANTED))));
+        bench.onRequest(asked ->
+                bench.replies().deliver(new ReplyCommand.ReplyPermit(asked.reply(), permit(PermitStage.GRANTED))));
 
         ApiBench.Reply reply = bench.post("coordinator-2", "/v1/permits", GRANT);
 
@@ -100,8 +100,8 @@ class AgentApiTest {
 
     @Test
     void manyPermitsInOneCallAreAnsweredEachInTheirOrder() throws Exception {
-        bench.onRequest(asked -> bench.api()
-                .accept(
+        bench.onRequest(asked -> bench.replies()
+                .deliver(
                         ((RequestObservation.GrantAsked) asked).requestId().equals("r-2")
                                 ? new ReplyCommand.ReplyRefused(asked.reply(), "permit-exists", "no", false)
                                 : new ReplyCommand.ReplyPermit(asked.reply(), permit(PermitStage.GRANTED))));
@@ -127,8 +127,8 @@ class AgentApiTest {
 
     @Test
     void anOperatorsWordNamesTheHostTwiceAndItsWholeLife() throws Exception {
-        bench.onRequest(
-                asked -> bench.api().accept(new ReplyCommand.ReplyConfirmed(asked.reply(), new HostId("h3"), LIFE)));
+        bench.onRequest(asked ->
+                bench.replies().deliver(new ReplyCommand.ReplyConfirmed(asked.reply(), new HostId("h3"), LIFE)));
         JsonObject word = new JsonObject()
                 .put("host", "h3")
                 .put("counter", 4)
@@ -151,8 +151,8 @@ class AgentApiTest {
 
     @Test
     void theSwitchIsForTheGateAndSaysWhatIsInForce() throws Exception {
-        bench.onRequest(asked -> bench.api()
-                .accept(new ReplyCommand.ReplyReaction(asked.reply(), false, SelfFenceAction.DISARMED, true, false)));
+        bench.onRequest(asked -> bench.replies()
+                .deliver(new ReplyCommand.ReplyReaction(asked.reply(), false, SelfFenceAction.DISARMED, true, false)));
         JsonObject off = new JsonObject().put("on", false).put("by", "ops");
 
         ApiBench.Reply reply = bench.post("coordinator", "/v1/reaction", off);
@@ -178,8 +178,8 @@ class AgentApiTest {
                         .problem())
                 .isEqualTo("bad-request: field 'basis.bootId' is missing");
 
-        bench.onRequest(
-                asked -> bench.api().accept(new ReplyCommand.ReplyPermit(asked.reply(), permit(PermitStage.GRANTED))));
+        bench.onRequest(asked ->
+                bench.replies().deliver(new ReplyCommand.ReplyPermit(asked.reply(), permit(PermitStage.GRANTED))));
         basis.put("bootId", LIFE.bootId().toString());
         assertThat(bench.post("coordinator", "/v1/permits", GRANT.copy().put("basis", basis))
                         .status())
@@ -190,8 +190,8 @@ class AgentApiTest {
 
     @Test
     void redeemAndEndAnswerWithTheChangedPermit() throws Exception {
-        bench.onRequest(
-                asked -> bench.api().accept(new ReplyCommand.ReplyPermit(asked.reply(), permit(PermitStage.REDEEMED))));
+        bench.onRequest(asked ->
+                bench.replies().deliver(new ReplyCommand.ReplyPermit(asked.reply(), permit(PermitStage.REDEEMED))));
         ApiBench.Reply redeemed = bench.post("coordinator", "/v1/permits/77/redeem", new JsonObject().put("vm", VM));
         assertThat(bench.seen()).isEqualTo(new RequestObservation.RedeemAsked(new ReplyId(1), 77, VmId.of(VM)));
         assertThat(redeemed.status()).isEqualTo(200);
@@ -204,8 +204,8 @@ class AgentApiTest {
 
     @Test
     void anEndThatWasTakenIsNotCalledARefusal() throws Exception {
-        bench.onRequest(asked -> bench.api()
-                .accept(new ReplyCommand.ReplyRefused(asked.reply(), "permit-redeemed", "it ends soon", true)));
+        bench.onRequest(asked -> bench.replies()
+                .deliver(new ReplyCommand.ReplyRefused(asked.reply(), "permit-redeemed", "it ends soon", true)));
         JsonObject idle = new JsonObject().put("reason", "its start failed").put("idle", true);
         ApiBench.Reply taken = bench.post("coordinator", "/v1/permits/77/end", idle);
         assertThat(bench.seen()).isEqualTo(new RequestObservation.EndAsked(new ReplyId(1), 77, true));
@@ -217,8 +217,8 @@ class AgentApiTest {
     @ParameterizedTest
     @CsvSource({"ABSENT, absent, true", "PRESENT, present, false", "UNKNOWN, unknown, false"})
     void aHostSaysWhetherTheVmIsAbsent(ReplyCommand.Absence said, String answer, boolean barrier) throws Exception {
-        bench.onRequest(asked -> bench.api()
-                .accept(new ReplyCommand.ReplyAbsence(
+        bench.onRequest(asked -> bench.replies()
+                .deliver(new ReplyCommand.ReplyAbsence(
                         asked.reply(), VmId.of(VM), new HostId("h1"), LIFE, said, "as listed")));
 
         ApiBench.Reply reply =
@@ -237,16 +237,16 @@ class AgentApiTest {
 
     @Test
     void aRefusalIsAConflictUnlessItMaySucceedByItself() throws Exception {
-        bench.onRequest(asked -> bench.api()
-                .accept(new ReplyCommand.ReplyRefused(asked.reply(), "permit-exists", "permit 3 is open", false)));
+        bench.onRequest(asked -> bench.replies()
+                .deliver(new ReplyCommand.ReplyRefused(asked.reply(), "permit-exists", "permit 3 is open", false)));
         ApiBench.Reply refused = bench.post("coordinator", "/v1/permits", GRANT);
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.contentType()).isEqualTo("application/problem+json");
         assertThat(refused.json().getString("type")).isEqualTo("https://quorumfence.io/problems/permit-exists");
         assertThat(refused.problem()).isEqualTo("permit-exists: permit 3 is open");
 
-        bench.onRequest(asked -> bench.api()
-                .accept(new ReplyCommand.ReplyRefused(asked.reply(), "no-majority", "storages are silent", true)));
+        bench.onRequest(asked -> bench.replies()
+                .deliver(new ReplyCommand.ReplyRefused(asked.reply(), "no-majority", "storages are silent", true)));
         assertThat(bench.post("coordinator", "/v1/permits", GRANT).status()).isEqualTo(503);
     }
 
@@ -258,8 +258,8 @@ class AgentApiTest {
         assertThat(reply.json().getString("code")).isEqualTo("no-answer-in-time");
         assertThat(reply.json().getBoolean("retryable")).isTrue();
 
-        bench.api().accept(new ReplyCommand.ReplyPermit(bench.seen().reply(), permit(PermitStage.GRANTED)));
-        bench.onRequest(asked -> bench.api().accept(new ReplyCommand.ReplyRecord(asked.reply(), 31)));
+        bench.replies().deliver(new ReplyCommand.ReplyPermit(bench.seen().reply(), permit(PermitStage.GRANTED)));
+        bench.onRequest(asked -> bench.replies().deliver(new ReplyCommand.ReplyRecord(asked.reply(), 31)));
         assertThat(bench.get("coordinator", "/v1/record").json().getLong("version"))
                 .isEqualTo(31);
     }
@@ -267,7 +267,8 @@ class AgentApiTest {
     @Test
     void peersAreAskedUnderTheNameOfTheirCertificate() throws Exception {
         PeerJson.OpinionQuestion opinion = new PeerJson.OpinionQuestion(new HostId("h3"), LIFE);
-        bench.onRequest(asked -> bench.api().accept(new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SEEN)));
+        bench.onRequest(
+                asked -> bench.replies().deliver(new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SEEN, false)));
         ApiBench.Reply said = bench.post("h2", PeerJson.OPINION_PATH, PeerJson.encode(opinion));
         assertThat(bench.seen())
                 .isEqualTo(
@@ -276,7 +277,7 @@ class AgentApiTest {
 
         PeerJson.PromiseQuestion promise = new PeerJson.PromiseQuestion(claim(), 17, Optional.empty());
         PromiseAnswer answer = new PromiseAnswer(PromiseAnswer.Kind.PROMISED, 5, Optional.empty(), 0);
-        bench.onRequest(asked -> bench.api().accept(new ReplyCommand.ReplyPromise(asked.reply(), answer)));
+        bench.onRequest(asked -> bench.replies().deliver(new ReplyCommand.ReplyPromise(asked.reply(), answer)));
         ApiBench.Reply promised = bench.post("h2", PeerJson.PROMISE_PATH, PeerJson.encode(promise));
         assertThat(bench.seen())
                 .isEqualTo(new RequestObservation.PromiseAsked(
@@ -364,13 +365,11 @@ class AgentApiTest {
     @Test
     void aPortThatIsStillTakenIsServedOnceItIsFree() throws Exception {
         int taken = Ports.reserve();
-        AgentApi late;
         try (ServerSocket predecessor = new ServerSocket()) {
             predecessor.bind(new InetSocketAddress("127.0.0.1", taken));
-            late = bench.deployed(taken);
-            assertThat(late.bound().isComplete()).isFalse();
+            bench.deployed(taken);
         }
-        late.bound().await(60, TimeUnit.SECONDS);
+        Ports.awaitListener("127.0.0.1", taken);
     }
 
     /** The TLS files do not exist, so an attempt that loads them fails for that reason. */

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
@@ -43,7 +44,7 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
     private @Nullable Vertx vertx;
     private @Nullable Path directory;
     private @Nullable TestAuthority authority;
-    private @Nullable AgentApi api;
+    private final ReplyRouter replies = new ReplyRouter(1);
     private int port;
 
     @Override
@@ -53,8 +54,8 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
         authority = new TestAuthority(directory);
         authority.files("two-names", "CN=coordinator,CN=h2", "two-names");
         port = Ports.reserve();
-        api = deployed(port);
-        api.bound().await(60, TimeUnit.SECONDS);
+        deployed(port);
+        Ports.awaitListener("127.0.0.1", port);
     }
 
     @Override
@@ -99,12 +100,12 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
     void shortenDeadline() throws Exception {
         deadline = Duration.ofMillis(700);
         port = Ports.reserve();
-        api = deployed(port);
-        api.bound().await(60, TimeUnit.SECONDS);
+        deployed(port);
+        Ports.awaitListener("127.0.0.1", port);
     }
 
-    AgentApi api() {
-        return Objects.requireNonNull(api);
+    ReplyRouter replies() {
+        return replies;
     }
 
     BlockingQueue<RequestObservation> requests() {
@@ -173,7 +174,7 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
                 () -> new JsonObject().put("host", "h1"),
                 () -> "quorumfence_up 1\n",
                 Map.of("/v1/hook", () -> new JsonObject().put("mode", "warn")));
-        AgentApi made = new AgentApi(settings, sources, this::inbox);
+        AgentApi made = new AgentApi(settings, sources, this::inbox, () -> 0, replies);
         vertx().deployVerticle(made).await(60, TimeUnit.SECONDS);
         return made;
     }

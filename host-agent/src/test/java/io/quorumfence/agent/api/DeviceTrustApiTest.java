@@ -21,7 +21,7 @@ class DeviceTrustApiTest {
 
     @Test
     void anOperatorsOrderReachesTheCore() throws Exception {
-        bench.onRequest(asked -> bench.api().accept(new ReplyCommand.ReplyDeviceTrust(asked.reply(), H3, true)));
+        bench.onRequest(asked -> bench.replies().deliver(new ReplyCommand.ReplyDeviceTrust(asked.reply(), H3, true)));
         ApiBench.Reply reply =
                 bench.post("coordinator", "/v1/hosts/h3/power/trust", JsonObject.of("by", "ann", "why", "firmware"));
 
@@ -35,7 +35,7 @@ class DeviceTrustApiTest {
     void onlyAPeerThatAsksForItGetsTheDistrustWithAnOpinion() throws Exception {
         JsonObject question = PeerJson.encode(new PeerJson.OpinionQuestion(H3, new Incarnation(1, new UUID(1, 1))));
         bench.onRequest(
-                asked -> bench.api().accept(new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SILENT, true)));
+                asked -> bench.replies().deliver(new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SILENT, true)));
 
         assertThat(bench.post("h2", PeerJson.OPINION_PATH, question).json().fieldNames())
                 .containsExactlyInAnyOrder("v", "suspect", "life", "opinion");

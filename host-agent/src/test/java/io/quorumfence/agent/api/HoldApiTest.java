@@ -19,7 +19,7 @@ class HoldApiTest {
 
     @Test
     void onlyAHoldOfUpToFourHoursReachesTheCore() throws Exception {
-        bench.onRequest(asked -> bench.api().accept(new ReplyCommand.ReplyHold(asked.reply())));
+        bench.onRequest(asked -> bench.replies().deliver(new ReplyCommand.ReplyHold(asked.reply())));
 
         assertThat(post(14_400_000).status()).isEqualTo(200);
         assertThat(bench.seen()).isEqualTo(new RequestObservation.HoldAsked(new ReplyId(1), 14_400_000, "ann"));

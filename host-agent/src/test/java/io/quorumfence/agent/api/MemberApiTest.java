@@ -25,7 +25,8 @@ class MemberApiTest {
     @Test
     void aWishBecomesAnObservationAndItsReplySaysWhereTheHostStands() throws Exception {
         HostId host = new HostId("h4");
-        bench.onRequest(asked -> bench.api().accept(new ReplyCommand.ReplyMember(asked.reply(), host, "leaving", 3)));
+        bench.onRequest(
+                asked -> bench.replies().deliver(new ReplyCommand.ReplyMember(asked.reply(), host, "leaving", 3)));
 
         ApiBench.Reply reply = bench.post("coordinator", PATH, WISH);
 

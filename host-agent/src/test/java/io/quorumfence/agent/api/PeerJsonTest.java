@@ -54,7 +54,7 @@ class PeerJsonTest {
     @EnumSource(Opinion.class)
     void anOpinionComesBackAsItWasSent(Opinion opinion) throws Exception {
         assertThat(PeerJson.opinionQuestion(sent(PeerJson.encode(OPINION)))).isEqualTo(OPINION);
-        assertThat(PeerJson.opinion(OPINION, sent(PeerJson.encode(OPINION, opinion))))
+        assertThat(PeerJson.opinion(OPINION, sent(PeerJson.encode(OPINION, opinion, false))))
                 .isEqualTo(opinion);
     }
 
@@ -82,7 +82,7 @@ class PeerJsonTest {
     /** Released agents refuse a renamed or added field, which a round trip within one release would not show. */
     @Test
     void writesWhatReleasedAgentsWrite() {
-        assertWire(PeerJson.encode(OPINION, Opinion.SILENT), """
+        assertWire(PeerJson.encode(OPINION, Opinion.SILENT, false), """
                 {"v":1, "suspect":"h3", "life":{"counter":9, "bootId":"00000000-0000-0003-0000-000000000004"},
                 "opinion":"SILENT"}
                 """);
@@ -215,7 +215,7 @@ class PeerJsonTest {
     void anOpinionOfAnotherLifeIsNotTaken() {
         PeerJson.OpinionQuestion other =
                 new PeerJson.OpinionQuestion(new HostId("h3"), new Incarnation(10, new UUID(3, 4)));
-        assertThatThrownBy(() -> PeerJson.opinion(OPINION, PeerJson.encode(other, Opinion.SILENT)))
+        assertThatThrownBy(() -> PeerJson.opinion(OPINION, PeerJson.encode(other, Opinion.SILENT, false)))
                 .hasMessageStartingWith("it answers another question");
     }
 

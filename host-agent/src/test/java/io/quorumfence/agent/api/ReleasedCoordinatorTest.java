@@ -32,7 +32,7 @@ class ReleasedCoordinatorTest {
 
     @Test
     void everyRequestGetsTheReleasedResponse() throws Exception {
-        bench.onRequest(asked -> bench.api().accept(reply(asked)));
+        bench.onRequest(asked -> bench.replies().deliver(reply(asked)));
         List<String> responses = new ArrayList<>();
 
         for (String line : Released.lines("requests.txt")) {

@@ -24,7 +24,8 @@ class SiblingsApiTest {
 
     @Test
     void theListReachesTheCoreInItsOrder() throws Exception {
-        bench.onRequest(asked -> bench.api().accept(new ReplyCommand.ReplySiblings(asked.reply(), new HostId("h1"))));
+        bench.onRequest(
+                asked -> bench.replies().deliver(new ReplyCommand.ReplySiblings(asked.reply(), new HostId("h1"))));
 
         ApiBench.Reply reply = bench.post("coordinator", PATH, LIST);
 

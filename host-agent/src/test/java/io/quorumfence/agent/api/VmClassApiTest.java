@@ -25,8 +25,9 @@ class VmClassApiTest {
 
     @Test
     void aWishBecomesAnObservationAndItsReplySaysWhoIsAwaited() throws Exception {
-        bench.onRequest(asked -> bench.api()
-                .accept(new ReplyCommand.ReplyClass(asked.reply(), VmId.of(VM), "leaving", List.of(new HostId("h3")))));
+        bench.onRequest(asked -> bench.replies()
+                .deliver(
+                        new ReplyCommand.ReplyClass(asked.reply(), VmId.of(VM), "leaving", List.of(new HostId("h3")))));
 
         ApiBench.Reply reply = bench.post("coordinator", PATH, WISH.copy().put("class", "protected"));
 
@@ -54,8 +55,8 @@ class VmClassApiTest {
 
     @Test
     void aRefusalOfTheRecordIsAConflict() throws Exception {
-        bench.onRequest(asked -> bench.api()
-                .accept(new ReplyCommand.ReplyRefused(asked.reply(), "fence-under-way", "claim 4 stands", true)));
+        bench.onRequest(asked -> bench.replies()
+                .deliver(new ReplyCommand.ReplyRefused(asked.reply(), "fence-under-way", "claim 4 stands", true)));
 
         ApiBench.Reply reply = bench.post("coordinator", PATH, WISH);
 

@@ -8,6 +8,7 @@ import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.process.Reload;
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -161,7 +162,7 @@ class AgentMainTest {
     @Test
     void aReloadThatForgetsTheKeyInForceIsRefused() throws IOException {
         Path key = directory.resolve("mac.key");
-        MacKeys inForce = MacKeys.ofHex(Files.readString(key).strip());
+        MacKeys inForce = MacKeys.of(MacKey.ofHex(Files.readString(key).strip()));
         Files.writeString(file, text);
         CellConfig cell = AgentConfigFile.read(file).cell();
         AtomicInteger ended = new AtomicInteger();

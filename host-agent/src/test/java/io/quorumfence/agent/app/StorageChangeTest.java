@@ -3,7 +3,6 @@ package io.quorumfence.agent.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorumfence.agent.doctor.AgentPages;
 import io.quorumfence.agent.setup.LocalStorages;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.testkit.Nightly;
@@ -66,7 +65,7 @@ class StorageChangeTest extends ArmedAgentFixture {
         agent.waitFor();
         startAgent();
         JsonObject status = awaitStatus(now -> now.getJsonObject("lease").getValue("storageRenewalAgeMs") != null);
-        assertThat(AgentPages.objects(status, "storages")).hasSameSizeAs(ids);
+        assertThat(status.getJsonArray("storages")).hasSameSizeAs(ids);
         assertThat(status.encode()).doesNotContain("storages-changed", "config-rejected");
     }
 }

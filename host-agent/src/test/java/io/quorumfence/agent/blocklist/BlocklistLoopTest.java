@@ -63,10 +63,11 @@ class BlocklistLoopTest {
     void takesARequestWhileACallHangsAndPassesItAfterwards() {
         CompletableFuture<Observation> core = new CompletableFuture<>();
         BlocklistLoop loop = new BlocklistLoop(
-                new BlocklistCore(H1, calls.hosts(), Duration.ofSeconds(10), 0),
+                new BlocklistCore(
+                        H1, calls.hosts(), Duration.ofSeconds(10), new BlocklistCore.Options(false, false), 0),
                 calls,
                 query -> new BlocklistInput.Surveyed(Optional.empty()),
-                () -> new AgentSight(Optional.empty(), 1, false, 0),
+                () -> new AgentSight(Optional.empty(), 1, false, 0, new AgentSight.Suspects(Set.of(), Map.of())),
                 () -> 0,
                 new BlocklistLoop.Outlets(core::complete, reply -> {}, alert -> {}));
         Observation start = new RequestObservation.StartAsked(new ReplyId(1), new VmId(new UUID(1, 1)), false, 0, 0);

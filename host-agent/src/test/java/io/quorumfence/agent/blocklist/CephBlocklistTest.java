@@ -76,7 +76,7 @@ class CephBlocklistTest {
     private Blocklist blocklist(String user, InetAddress own) {
         Optional<Path> keyring = Optional.of(home.resolve(user.equals("quorumfence") ? "client.keyring" : user));
         return new CephBlocklist(
-                new AgentConfig.Blocklisting(home.resolve("client.conf"), user, keyring, LIMIT, Map.of()),
+                new AgentConfig.Blocklisting(home.resolve("client.conf"), user, keyring, LIMIT, Map.of(), true, false),
                 List.of(own));
     }
 
@@ -122,7 +122,9 @@ class CephBlocklistTest {
                     "quorumfence",
                     Optional.of(home.resolve("client.keyring")),
                     LIMIT,
-                    Map.of(self, List.of(listed)));
+                    Map.of(self, List.of(listed)),
+                    true,
+                    false);
             BlocklistInput found =
                     new CephQueries(config, self, () -> 0).run(new BlocklistCommand.Survey(LIMIT.toNanos()));
             BlocklistInput.Cluster cluster =

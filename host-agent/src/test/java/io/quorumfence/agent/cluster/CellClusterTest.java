@@ -78,7 +78,8 @@ class CellClusterTest {
         acquires(b, 3);
         isRefused(a, 4);
 
-        Member h1 = new Member(new HostId("h1"), Map.of(new PlaneId("management"), "127.0.0.1"), Optional.empty());
+        Member h1 =
+                new Member(new HostId("h1"), Map.of(new PlaneId("management"), "127.0.0.1"), Optional.empty(), false);
         assertThat(ClusterReport.of(List.of(h1), hosts.get(1), b.lock()))
                 .isEqualTo(new StatusMessage.Cluster(2, "joined", List.of("127.0.0.2", "h1"), List.of(SUSPECT)));
         assertThat(ClusterReport.of(List.of(h1), hosts.get(0), a.lock()).locksHeld())
@@ -126,7 +127,7 @@ class CellClusterTest {
         Sibling b = Sibling.of(hosts.get(1), vertx);
         acquires(a, 1);
 
-        hosts.get(0).terminate();
+        ClusterBench.terminate(hosts.get(0));
 
         acquires(b, 2);
         ClusterBench.await(() -> hosts.stream().allMatch(host -> host.status().members() == 2));
@@ -134,15 +135,12 @@ class CellClusterTest {
     }
 
     @Test
-    void nothingIsJoinedBeforeStartAndAfterClose() throws Exception {
+    void nothingIsJoinedBeforeStart() throws Exception {
         CellCluster host = bench.host(new CellId("alone"), 1, 2, Ports.reserve());
         assertThat(host.status()).isEqualTo(OFF);
         assertThat(host.locks()).isEmpty();
         host.start();
         ClusterBench.await(() -> host.status().members() == 1);
-        host.close().await(30, TimeUnit.SECONDS);
-        assertThat(host.status()).isEqualTo(OFF);
-        assertThat(host.locks()).isEmpty();
     }
 
     @Test

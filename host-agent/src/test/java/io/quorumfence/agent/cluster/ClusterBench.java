@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -85,7 +86,9 @@ final class ClusterBench implements AfterEachCallback {
     @Override
     public void afterEach(ExtensionContext context) throws Exception {
         for (CellCluster cluster : opened) {
-            cluster.close().await(30, TimeUnit.SECONDS);
+            cluster.starter.shutdown();
+            cluster.starter.awaitTermination(30, TimeUnit.SECONDS);
+            cluster.leave();
         }
         vertx.close().await(30, TimeUnit.SECONDS);
         try (Stream<Path> files = Files.list(directory)) {
@@ -105,5 +108,14 @@ final class ClusterBench implements AfterEachCallback {
             }
             TimeUnit.MILLISECONDS.sleep(20);
         }
+    }
+
+    static ClusterNode node(CellCluster cluster) {
+        return Objects.requireNonNull(cluster.joined);
+    }
+
+    /** The member dies without a word to the others. */
+    static void terminate(CellCluster cluster) {
+        node(cluster).hazelcast().getLifecycleService().terminate();
     }
 }

@@ -18,7 +18,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -54,17 +53,11 @@ class CourtesyLockTest {
         lock = lockOver(StoppedTimers.of(vertx), new SlowCluster());
     }
 
-    @AfterEach
-    void close() {
-        lock().close();
-    }
-
     @Test
     void withoutAClusterThereIsNoLockAndTheAnswerComesAtOnce(Vertx vertx) throws Exception {
         CourtesyLock alone = new CourtesyLock(Optional::empty, vertx, inbox::add, nowNs::get);
         alone.take(new LocalCommand.TakeLock(1, H2));
         assertThat(next()).isEqualTo(new LockAnswered(1, LockAnswer.UNAVAILABLE));
-        alone.close();
     }
 
     @Test
@@ -164,7 +157,6 @@ class CourtesyLockTest {
         failing.take(new LocalCommand.TakeLock(1, H2));
         assertThat(next()).isEqualTo(new LockAnswered(1, LockAnswer.UNAVAILABLE));
         assertThat(unlocked.poll(60, TimeUnit.SECONDS)).isEqualTo(H2);
-        failing.close();
     }
 
     @Test

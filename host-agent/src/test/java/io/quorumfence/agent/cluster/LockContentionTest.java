@@ -135,7 +135,7 @@ class LockContentionTest {
     @Test
     void measuresHowManyAreInsideThroughTheLockOfVertxItself(Vertx timers) throws Exception {
         List<Vertx> hosts = bench.joined(2).stream()
-                .map(cluster -> cluster.vertx().orElseThrow())
+                .map(cluster -> ClusterBench.node(cluster).vertx())
                 .toList();
         List<Future<Void>> all = new ArrayList<>();
         for (int i = 0; i < CONTENDERS; i++) {

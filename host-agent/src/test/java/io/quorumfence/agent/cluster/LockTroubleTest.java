@@ -79,7 +79,7 @@ class LockTroubleTest {
         List<CellCluster> hosts = bench.joined(2);
         assertThat(lock(hosts, 0, 0, LONG_MS)).isTrue();
 
-        hosts.get(0).terminate();
+        ClusterBench.terminate(hosts.get(0));
 
         assertThat(lock(hosts, 1, 60_000, LONG_MS)).isTrue();
     }
@@ -91,7 +91,7 @@ class LockTroubleTest {
     void afterAMergeOneHolderIsLeft() throws Exception {
         List<CellCluster> hosts = bench.joined(2);
         assertThat(lock(hosts, 1, 0, LONG_MS)).isTrue();
-        hosts.get(1).terminate();
+        ClusterBench.terminate(hosts.get(1));
         ClusterBench.await(() -> hosts.get(0).status().members() == 1);
         assertThat(lock(hosts, 0, 30_000, LONG_MS)).isTrue();
         ClusterBench.await(() -> hosts.stream().allMatch(host -> host.status().members() == 2)

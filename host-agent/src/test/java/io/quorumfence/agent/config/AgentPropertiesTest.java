@@ -9,6 +9,7 @@ import io.quorumfence.agent.process.Reload;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Reaction;
 import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.yaml.Ledger;
 import java.io.IOException;
@@ -189,7 +190,7 @@ class AgentPropertiesTest {
         Path file = Files.writeString(directory.resolve("agent.yaml"), YAML + "nonsense: 1\n");
         Path before = Files.writeString(directory.resolve("before.yaml"), YAML);
         CellConfig inForce = AgentConfigFile.read(before).cell();
-        MacKeys keys = MacKeys.ofHex("00".repeat(32));
+        MacKeys keys = MacKeys.of(MacKey.ofHex("00".repeat(32)));
         Reload.Seen seen = new Reload.Seen(Optional.empty(), 16);
         Reload.reload(
                 () -> AgentConfigFile.explained(file, AgentProperties.none()),

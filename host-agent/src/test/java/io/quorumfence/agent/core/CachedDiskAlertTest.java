@@ -9,8 +9,10 @@ import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.VmTraits;
 import io.quorumfence.model.observation.LocalObservation.VmsDescribed;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -36,18 +38,18 @@ class CachedDiskAlertTest {
     }
 
     private static VmTraits traits(boolean cached) {
-        return new VmTraits(List.of("/srv/nfs1/disk"), DeclaredClass.NONE, cached);
+        return new VmTraits(List.of("/srv/nfs1/disk"), DeclaredClass.NONE, cached, Optional.empty());
     }
 
     private void listed(VmId... vms) {
         List<VmSeen> seen = List.of(vms).stream()
                 .map(vm -> new VmSeen(vm, "vm", 7, 0, "running"))
                 .toList();
-        LocalDesk.take(state, new VmsListed(seen, true, false, 0), 1, new Out());
+        LocalDesk.take(state, new VmsListed(seen, true, true, false, false, 0), 1, new Out());
     }
 
-    private List<Alerts.Alert> alerts() {
-        return Alerts.standing(state, 1).stream()
+    private List<StatusMessage.Alert> alerts() {
+        return Alerts.withSubjects(state, 1).stream()
                 .filter(alert -> alert.code().equals("vm-disk-cached"))
                 .toList();
     }

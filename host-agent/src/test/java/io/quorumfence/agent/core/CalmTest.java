@@ -137,7 +137,7 @@ class CalmTest {
         return new CellConfig(
                 one.cell(),
                 SELF,
-                List.of(one.members().get(0), new Member(OTHER, Map.of(), Optional.empty())),
+                List.of(one.members().get(0), new Member(OTHER, Map.of(), Optional.empty(), false)),
                 one.planes(),
                 one.storages(),
                 one.deadlines(),

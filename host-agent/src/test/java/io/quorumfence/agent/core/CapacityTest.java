@@ -34,6 +34,7 @@ import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.ChangeResult;
 import io.quorumfence.record.RecordChange;
 import io.quorumfence.step.Step;
+import io.quorumfence.wire.api.StatusMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ class CapacityTest {
         assertThat(alerts()).containsExactly("record-nearly-full");
         assertThat(100 * warnedAt / vms.size()).isBetween(75, 85);
 
-        take(new StorageObservation.LaneShut(S1, "has format 2 now"));
+        take(new StorageObservation.LaneShut(S1, "has format 2 now", false));
         open(655_360, 747);
         assertThat(start(1)).containsExactly("allowed");
         assertThat(alerts()).isEmpty();
@@ -119,14 +120,14 @@ class CapacityTest {
     }
 
     private List<String> alerts() {
-        return Alerts.standing(state, nowNs).stream()
-                .map(Alerts.Alert::code)
+        return Alerts.withSubjects(state, nowNs).stream()
+                .map(StatusMessage.Alert::code)
                 .filter(code -> code.endsWith("-full"))
                 .toList();
     }
 
     private Observation listing(long question) {
-        return new LocalObservation.VmsListed(vms, true, false, question);
+        return new LocalObservation.VmsListed(vms, true, true, false, false, question);
     }
 
     private void take(Observation observation) {
@@ -167,7 +168,7 @@ class CapacityTest {
         return new CellConfig(
                         JOINED.cell(),
                         SELF,
-                        List.of(new Member(SELF, Map.of(), Optional.empty())),
+                        List.of(new Member(SELF, Map.of(), Optional.empty(), false)),
                         List.of(new PlaneId("management")),
                         List.of(new StorageSpec(S1, "/none", Optional.empty())),
                         Profile.NORMAL.deadlines(),

@@ -1,9 +1,11 @@
 package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.model.observation.EffectObservation.CertificatesRead;
+import io.quorumfence.wire.api.StatusMessage;
 import org.junit.jupiter.api.Test;
 
 /** A certificate that is about to end is an alert until there is a new one. */
@@ -13,8 +15,12 @@ class CertificateAlertTest {
     @Test
     void standsUntilThereIsANewOne() {
         EffectDesk.take(state, new CertificatesRead("it ends soon"), 1, new Out());
-        assertThat(Alerts.standing(state.copy(), 1)).contains(new Alerts.Alert("certificate", "it ends soon"));
+        assertThat(Alerts.withSubjects(state.copy(), 1))
+                .extracting(StatusMessage.Alert::code, StatusMessage.Alert::text)
+                .contains(tuple("certificate", "it ends soon"));
         EffectDesk.take(state, new CertificatesRead(""), 1, new Out());
-        assertThat(Alerts.standing(state, 1)).extracting(Alerts.Alert::code).doesNotContain("certificate");
+        assertThat(Alerts.withSubjects(state, 1))
+                .extracting(StatusMessage.Alert::code)
+                .doesNotContain("certificate");
     }
 }

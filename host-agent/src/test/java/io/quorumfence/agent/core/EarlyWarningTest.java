@@ -21,6 +21,7 @@ import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
+import io.quorumfence.wire.api.StatusMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ class EarlyWarningTest {
         LeaseFixture.renewByStorage(state.lease, START_NS);
         LeaseFixture.tellKeeper(state.lease, LocalCommand.NO_EXPIRY); // as after any step of a joined life
         List<VmSeen> vms = List.of(new VmSeen(new VmId(new UUID(7, 7)), "v", 1, 1, "running"));
-        state.inventory.listed(new VmsListed(vms, true, false, 0));
+        state.inventory.listed(new VmsListed(vms, true, true, false, false, 0));
     }
 
     @Test
@@ -101,8 +102,8 @@ class EarlyWarningTest {
     }
 
     private List<String> codesAt(long ms) {
-        return Alerts.standing(state, START_NS + ms * Timing.MILLI).stream()
-                .map(Alerts.Alert::code)
+        return Alerts.withSubjects(state, START_NS + ms * Timing.MILLI).stream()
+                .map(StatusMessage.Alert::code)
                 .filter(code -> code.startsWith("lease-"))
                 .toList();
     }
@@ -111,7 +112,7 @@ class EarlyWarningTest {
         return new CellConfig(
                 new CellId("test"),
                 SELF,
-                List.of(new Member(SELF, Map.of(), Optional.empty())),
+                List.of(new Member(SELF, Map.of(), Optional.empty(), false)),
                 List.of(new PlaneId("management")),
                 List.of(new StorageSpec(new StorageId("s1"), "/none", Optional.empty())),
                 Profile.FAST.deadlines(),
@@ -137,5 +138,25 @@ class EarlyWarningTest {
                 true,
                 Set.of(),
                 Optional.empty());
+    }
+
+    static CellConfig on(CellConfig config, StorageSpec storage) {
+        return new CellConfig(
+                config.cell(),
+                config.host(),
+                config.members(),
+                config.planes(),
+                List.of(storage),
+                config.deadlines(),
+                config.rhoPpm(),
+                config.flight(),
+                config.action(),
+                config.watchdog(),
+                config.stormLimit(),
+                config.stormWindow(),
+                config.rejoin(),
+                config.reaction(),
+                config.hook(),
+                config.ladder());
     }
 }

@@ -27,6 +27,7 @@ import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.step.Step;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,15 +106,15 @@ class FrozenAnswersTest {
 
     @Test
     void stopsItsVmsInsteadWhileOneIsStarting() {
-        step(new LocalObservation.KeeperSeen(true, 0, 2 * SECOND));
-        step(new LocalObservation.VmsListed(List.of(), true, true, 0));
+        step(new LocalObservation.KeeperSeen(true, 0, 2 * SECOND, false, Optional.empty()));
+        step(new LocalObservation.VmsListed(List.of(), true, true, true, true, 0));
 
         assertThat(tick(3 * SECOND)).hasAtLeastOneElementOfType(LocalCommand.StopVms.class);
     }
 
     private void freeze(Promise... promises) {
         state = start(List.of(promises));
-        step(new LocalObservation.KeeperSeen(true, 0, 2 * SECOND));
+        step(new LocalObservation.KeeperSeen(true, 0, 2 * SECOND, false, Optional.empty()));
         assertThat(tick(3 * SECOND)).hasAtLeastOneElementOfType(LocalCommand.FreezeVms.class);
         step(new EffectObservation.FreezeFinished(true, ""));
     }

@@ -62,8 +62,8 @@ class HeldLaneTest {
 
     @BeforeEach
     void twoLanesAreOpen() {
-        step(new LaneOpened(S1, 32_768), 0);
-        step(new LaneOpened(S2, 32_768), 0);
+        step(new LaneOpened(S1, 32_768, Optional.empty()), 0);
+        step(new LaneOpened(S2, 32_768, Optional.empty()), 0);
         done(S1, 10, List.of());
         done(S2, 10, List.of());
         assertThat(leaseEndsAfterMs()).isEqualTo(6_000);
@@ -73,7 +73,7 @@ class HeldLaneTest {
     void aHeldOperationDoesNotCountWhenItsLaneIsShut() {
         beatOn(S2, 4_000);
         done(S2, 4_010, List.of(Slot.of(HOLD)));
-        step(new LaneShut(S2, "its process died"), 4_020);
+        step(new LaneShut(S2, "its process died", false), 4_020);
         beatOn(S1, 5_000);
         done(S1, 5_010, List.of());
         assertThat(leaseEndsAfterMs()).isEqualTo(6_000);
@@ -106,7 +106,7 @@ class HeldLaneTest {
     @Test
     void aHostThatIsHeldNoMoreBeatsAtOnce() {
         state.lanes.countBeat(lane(S2), true);
-        step(new LaneOpened(S2, 32_768), 100);
+        step(new LaneOpened(S2, 32_768, Optional.empty()), 100);
         assertThat(inFlight).containsKey(S2);
     }
 
@@ -114,7 +114,7 @@ class HeldLaneTest {
     void anEndedLifeThatIsHeldNoMoreBeatsInItsTime() {
         state.lanes.countBeat(lane(S2), true);
         state.local.latch();
-        step(new LaneOpened(S2, 32_768), 100);
+        step(new LaneOpened(S2, 32_768, Optional.empty()), 100);
         assertThat(inFlight).doesNotContainKey(S2);
     }
 
@@ -133,7 +133,7 @@ class HeldLaneTest {
 
     private void beatOn(StorageId storage, long ms) {
         // What was in flight on the lanes ends unread, so that each lane is free when its time comes.
-        step(new LaneOpened(storage, 32_768), ms);
+        step(new LaneOpened(storage, 32_768, Optional.empty()), ms);
         assertThat(inFlight).containsKey(storage);
     }
 
@@ -161,7 +161,9 @@ class HeldLaneTest {
         return new CellConfig(
                 new CellId("test"),
                 SELF,
-                List.of(new Member(SELF, Map.of(), Optional.empty()), new Member(CLAIMER, Map.of(), Optional.empty())),
+                List.of(
+                        new Member(SELF, Map.of(), Optional.empty(), false),
+                        new Member(CLAIMER, Map.of(), Optional.empty(), false)),
                 List.of(new PlaneId("management")),
                 Stream.of(S1, S2, S3)
                         .map(id -> new StorageSpec(id, "/none", Optional.empty()))

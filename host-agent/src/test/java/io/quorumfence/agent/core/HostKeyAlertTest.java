@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.EffectObservation.HostKeyCompared;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +32,8 @@ class HostKeyAlertTest {
         EffectDesk.take(state, new HostKeyCompared(OTHER, trouble), 1, new Out());
     }
 
-    private static List<Alerts.Alert> alerts(AgentState s) {
-        return Alerts.standing(s, 1).stream()
+    private static List<StatusMessage.Alert> alerts(AgentState s) {
+        return Alerts.withSubjects(s, 1).stream()
                 .filter(alert -> alert.code().equals("ssh-host-key"))
                 .toList();
     }

@@ -49,7 +49,7 @@ class LastWritesTest {
         state.replica.markRead();
         describe(Map.of(VM, onDisk("/vms/disk"), LOCAL, onDisk("/var/lib/disk")));
         list(0, true, VM, LOCAL);
-        storage(new LaneOpened(S1, 32_768), 0);
+        storage(new LaneOpened(S1, 32_768, Optional.empty()), 0);
         answer(10);
     }
 
@@ -174,7 +174,7 @@ class LastWritesTest {
                 .max()
                 .orElseThrow();
         out = new Out();
-        LocalDesk.take(state, new VmsListed(List.of(), true, false, question), at(ms), out);
+        LocalDesk.take(state, new VmsListed(List.of(), true, true, false, false, question), at(ms), out);
     }
 
     private Optional<Absence> said() {
@@ -196,7 +196,7 @@ class LastWritesTest {
         List<VmSeen> seen = List.of(vms).stream()
                 .map(vm -> new VmSeen(vm, "vm", 7, 0, "running"))
                 .toList();
-        LocalDesk.take(state, new VmsListed(seen, complete, false, 0), at(ms), out);
+        LocalDesk.take(state, new VmsListed(seen, complete, complete, false, false, 0), at(ms), out);
         pump(ms);
     }
 
@@ -232,10 +232,10 @@ class LastWritesTest {
     }
 
     private static VmTraits onDisk(String path) {
-        return new VmTraits(List.of(path), DeclaredClass.NONE, false);
+        return new VmTraits(List.of(path), DeclaredClass.NONE, false, Optional.empty());
     }
 
     private static CellConfig config() {
-        return EarlyWarningTest.config().on(List.of(new StorageSpec(S1, "/vms/quorum", Optional.of("/vms"))));
+        return EarlyWarningTest.on(EarlyWarningTest.config(), new StorageSpec(S1, "/vms/quorum", Optional.of("/vms")));
     }
 }

@@ -133,7 +133,7 @@ class PillTest {
         latchedWith(execute(TOKEN));
         vmsVerifiedGone(true, List.of());
         assertThat(nextBeat().obeyed()).contains(TOKEN);
-        step(new VmsListed(List.of(new VmSeen(VM, "v", 1, 1, "running")), true, false, 0));
+        step(new VmsListed(List.of(new VmSeen(VM, "v", 1, 1, "running")), true, true, false, false, 0));
         assertThat(nextBeat().obeyed()).isEmpty();
     }
 
@@ -142,11 +142,11 @@ class PillTest {
         latchedWith(execute(TOKEN));
         step(new VmsStopped(true, List.of()));
         long early = last(LocalCommand.ListVms.class).orElseThrow().question();
-        step(new VmsListed(List.of(new VmSeen(VM, "v", 1, 1, "running")), true, false, 0));
+        step(new VmsListed(List.of(new VmSeen(VM, "v", 1, 1, "running")), true, true, false, false, 0));
         nowMs += 2_000;
         step(new Ticked());
 
-        step(new VmsListed(List.of(), true, false, early));
+        step(new VmsListed(List.of(), true, true, false, false, early));
         step(new VmsStopped(true, List.of()));
         assertThat(nextBeat().obeyed()).isEmpty();
 
@@ -232,7 +232,7 @@ class PillTest {
 
     /** The lease ended long ago, the storage answers again, and this stands in the mailbox. */
     private void latchedWith(MailEntry mail) {
-        step(new LaneOpened(S1, 32_768));
+        step(new LaneOpened(S1, 32_768, Optional.empty()));
         assertThat(state.local.phase()).isEqualTo(HostPhase.LATCHED);
         done(lastBeat(), mail);
         keptMail = mail;
@@ -245,7 +245,7 @@ class PillTest {
 
     private void listed(List<VmSeen> vms, boolean complete, boolean inFlight) {
         LocalCommand.ListVms asked = last(LocalCommand.ListVms.class).orElse(new LocalCommand.ListVms(0));
-        step(new VmsListed(vms, complete, inFlight, asked.question()));
+        step(new VmsListed(vms, complete, complete, inFlight, inFlight, asked.question()));
     }
 
     /** Ends what the lane is at, and gives the beat after the next round's time. */
@@ -318,7 +318,9 @@ class PillTest {
         return new CellConfig(
                 new CellId("test"),
                 SELF,
-                List.of(new Member(SELF, Map.of(), Optional.empty()), new Member(CLAIMER, Map.of(), Optional.empty())),
+                List.of(
+                        new Member(SELF, Map.of(), Optional.empty(), false),
+                        new Member(CLAIMER, Map.of(), Optional.empty(), false)),
                 List.of(new PlaneId("management")),
                 Stream.of("s1", "s2", "s3")
                         .map(id -> new StorageSpec(new StorageId(id), "/none", Optional.empty()))

@@ -32,6 +32,7 @@ import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.ChangeResult;
 import io.quorumfence.record.RecordChange;
 import io.quorumfence.step.Step;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,8 +54,8 @@ class QuarantineTest {
         assertThat(CoreFixture.events(out))
                 .contains(new JournalEvent.ReleaseAwaited(SELF, "it was fenced (incarnation 4, fence claim 9)"));
         assertThat(CoreFixture.commands(out)).contains(LocalCommand.StoreBarrier.atOnce(Quarantine.ANY));
-        assertThat(Alerts.standing(state, nowNs()))
-                .extracting(Alerts.Alert::code)
+        assertThat(Alerts.withSubjects(state, nowNs()))
+                .extracting(StatusMessage.Alert::code)
                 .contains("release-awaited");
         state.replica.markRead();
         step(new RequestObservation.RedeemAsked(new ReplyId(1), 3, VM));
@@ -83,9 +84,10 @@ class QuarantineTest {
         StorageCare watched =
                 new StorageCare(Optional.empty(), Optional.of(StorageCare.LOST_AFTER), false, List.of("/dev/vg"));
         StorageSpec silent = new StorageSpec(new StorageId("s1"), "/vms/quorum", Optional.of("/vms"), watched);
-        state = new AgentState(config(Rejoin.OPERATOR).on(List.of(silent)), restartedWith(Set.of(Quarantine.ANY, VM)));
+        state = new AgentState(
+                EarlyWarningTest.on(config(Rejoin.OPERATOR), silent), restartedWith(Set.of(Quarantine.ANY, VM)));
 
-        step(new VmsListed(List.of(), true, false, 0));
+        step(new VmsListed(List.of(), true, true, false, false, 0));
 
         assertThat(state.inventory.published().vms()).containsExactly(VM);
     }

@@ -120,7 +120,7 @@ class ReactionRulesTest {
         return new CellConfig(
                         new CellId("test"),
                         SELF,
-                        List.of(new Member(SELF, Map.of(), Optional.empty())),
+                        List.of(new Member(SELF, Map.of(), Optional.empty(), false)),
                         List.of(new PlaneId("management")),
                         List.of(new StorageSpec(new StorageId("s1"), "/none", Optional.empty())),
                         Profile.FAST.deadlines(),

@@ -110,7 +110,7 @@ class ShownEpochTest {
                 new CellId("test"),
                 SELF,
                 Stream.of(SELF, CLAIMER, SUSPECT)
-                        .map(host -> new Member(host, Map.of(), Optional.empty()))
+                        .map(host -> new Member(host, Map.of(), Optional.empty(), false))
                         .toList(),
                 List.of(PLANE),
                 List.of(new StorageSpec(new StorageId("s1"), "/none", Optional.empty())),

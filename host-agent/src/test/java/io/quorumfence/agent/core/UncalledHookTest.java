@@ -1,13 +1,16 @@
 package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.LocalObservation.HookChecked;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The core relies on an enforcing hook only while libvirt calls it. */
@@ -37,13 +40,15 @@ class UncalledHookTest {
     @Test
     void aHostWhoseHookIsNotCalledGivesNoProofAtShutdown() {
         take(new HookChecked("libvirt has no hook"));
-        take(new LocalObservation.GoingDown());
+        take(new LocalObservation.GoingDown(Optional.empty()));
         assertThat(state.local.goesDown()).isFalse();
     }
 
     @Test
     void anAlertNamesTheCause() {
         take(new HookChecked("libvirt has no hook"));
-        assertThat(Alerts.standing(state, 1)).contains(new Alerts.Alert("hook-not-in-force", "libvirt has no hook"));
+        assertThat(Alerts.withSubjects(state, 1))
+                .extracting(StatusMessage.Alert::code, StatusMessage.Alert::text)
+                .contains(tuple("hook-not-in-force", "libvirt has no hook"));
     }
 }

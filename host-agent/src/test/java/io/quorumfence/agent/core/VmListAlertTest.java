@@ -31,7 +31,7 @@ class VmListAlertTest {
         LocalDesk.take(
                 state, new VmsListed(List.copyOf(running), complete, isScanned, false, false, 0), nowNs, new Out());
         state = state.copy();
-        return Alerts.standing(state, nowNs).stream()
+        return Alerts.withSubjects(state, nowNs).stream()
                 .anyMatch(alert -> alert.code().equals("vm-list-incomplete"));
     }
 

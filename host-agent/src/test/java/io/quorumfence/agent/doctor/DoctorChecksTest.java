@@ -121,12 +121,12 @@ class DoctorChecksTest {
                 .cell();
         Identities host = new Identities(Mounts.parse("3 1 0:3 / /vms rw - nfs4 nas:/ softerr"), root);
 
-        assertThat(new Disks().advice(host, "/vms/a", cell).stream().anyMatch(Disks.Advice::isSerious))
+        assertThat(new Disks().advice(host, List.of("/vms/a"), cell).stream().anyMatch(Disks.Advice::isSerious))
                 .isEqualTo(warns);
-        assertThat(new Disks().advice(host, "/vms/a", cell).toString().contains("qemu.conf"))
+        assertThat(new Disks().advice(host, List.of("/vms/a"), cell).toString().contains("qemu.conf"))
                 .isEqualTo(warns);
         Files.createDirectories(root.resolve("var/lib/zstack/virtualenv/kvm"));
-        assertThat(new Disks().advice(host, "/vms/a", cell).toString())
+        assertThat(new Disks().advice(host, List.of("/vms/a"), cell).toString())
                 .as("ZStack owns that file")
                 .doesNotContain("qemu.conf");
     }

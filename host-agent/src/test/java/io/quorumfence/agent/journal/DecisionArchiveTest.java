@@ -54,7 +54,8 @@ class DecisionArchiveTest {
             assertThat(JournalCheck.verify(journal).bad()).isEmpty();
             JournalReader.read(
                     journal,
-                    line -> line.event().ifPresent(event -> found.add(((JournalEvent.StartAdmitted) event).claim())));
+                    line -> line.event().ifPresent(event -> found.add(((JournalEvent.StartAdmitted) event).claim())),
+                    () -> {});
         }
         assertThat(found)
                 .isEqualTo(LongStream.rangeClosed(decided - found.size() + 1, decided)

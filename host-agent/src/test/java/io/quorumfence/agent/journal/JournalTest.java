@@ -1,6 +1,7 @@
 package io.quorumfence.agent.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.model.event.JournalEvent;
@@ -44,7 +45,9 @@ class JournalTest {
     void anObservationIsWrittenAlthoughNothingFollowsIt() throws Exception {
         try (Journal journal = start()) {
             journal.observe(new Ticked(), 1, 1000);
-            Await.until("the observation is written", () -> journal.backlog() == 0);
+            Await.until(
+                    "the observation is written",
+                    () -> assertDoesNotThrow(() -> read()).size() == 2);
             assertThat(read()).extracting(JournalLine::kind).containsExactly("open", "observation");
         }
     }
@@ -241,7 +244,7 @@ class JournalTest {
 
     private List<JournalLine> read() throws IOException {
         List<JournalLine> lines = new ArrayList<>();
-        JournalReader.read(dir, lines::add);
+        JournalReader.read(dir, lines::add, () -> {});
         return lines;
     }
 

@@ -29,7 +29,7 @@ class LaterReleasesFilesTest {
         Released.unpack(release + ".zip", directory);
         List<JournalLine> lines = new ArrayList<>();
 
-        JournalReader.read(directory.resolve("journal"), lines::add);
+        JournalReader.read(directory.resolve("journal"), lines::add, () -> {});
 
         assertThat(JournalCheck.verify(directory.resolve("journal")).bad()).isEmpty();
         assertThat(lines.get(1).start().orElseThrow().config().host()).hasToString("h2");

@@ -27,7 +27,7 @@ class ReleasedJournalTest {
         Released.unpack("journal.zip", directory);
         List<JournalLine> lines = new ArrayList<>();
 
-        JournalReader.read(directory, lines::add);
+        JournalReader.read(directory, lines::add, () -> {});
 
         assertThat(JournalCheck.verify(directory).bad()).isEmpty();
         assertThat(lines).hasSize(1839);

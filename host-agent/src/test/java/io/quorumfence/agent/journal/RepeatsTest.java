@@ -97,7 +97,7 @@ class RepeatsTest {
 
     private static List<Observation> read(Path from) throws IOException {
         List<Observation> all = new ArrayList<>();
-        JournalReader.read(from, line -> line.observation().ifPresent(all::add));
+        JournalReader.read(from, line -> line.observation().ifPresent(all::add), () -> {});
         return all;
     }
 
@@ -108,7 +108,8 @@ class RepeatsTest {
         JournalReader.read(
                 dir,
                 line -> line.observation()
-                        .ifPresent(any -> lengths.add(line.text().length())));
+                        .ifPresent(any -> lengths.add(line.text().length())),
+                () -> {});
         assertThat(lengths.get(0)).isGreaterThan(400_000);
         assertThat(lengths.subList(1, 20)).allMatch(length -> length < 6000);
         assertThat(read(dir).equals(written)).isTrue();

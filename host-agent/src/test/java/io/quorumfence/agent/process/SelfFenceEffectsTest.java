@@ -10,8 +10,9 @@ import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.effect.alert.StandingAlerts;
 import io.quorumfence.agent.effect.local.SelfFenceFile;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
-import io.quorumfence.model.message.VmNames;
+import io.quorumfence.model.message.AlertSubject;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ class SelfFenceEffectsTest {
                 AgentConfigFile.read(Path.of("../conf/agent.yaml")),
                 new SelfFenceFile(directory, directory, ignored -> {}),
                 meters,
-                VmNames.NONE,
+                vm -> Optional.empty(),
                 System::nanoTime,
                 ignored -> {});
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -36,14 +37,14 @@ class SelfFenceEffectsTest {
         Logger log = (Logger) LoggerFactory.getLogger(StandingAlerts.class);
         log.addAppender(lines);
 
-        effects.execute(new DeliverAlert("storage-lost", "no answer from storages [s1]", true));
+        effects.execute(new DeliverAlert("storage-lost", "no answer from storages [s1]", true, AlertSubject.CELL));
 
         assertThat(meters.get("quorumfence.alert")
                         .tag("code", "storage-lost")
                         .gauge()
                         .value())
                 .isEqualTo(1);
-        effects.execute(new DeliverAlert("storage-lost", "no answer from storages [s1]", false));
+        effects.execute(new DeliverAlert("storage-lost", "no answer from storages [s1]", false, AlertSubject.CELL));
         assertThat(meters.get("quorumfence.alert")
                         .tag("code", "storage-lost")
                         .gauge()

@@ -6,7 +6,9 @@ import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.wire.api.InvalidMessage;
@@ -16,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +61,7 @@ class RecoveryAgentTest {
                 Map.of(), 0, new TlsFiles(directory, directory, directory), PeerSettings.HEDGE, PeerSettings.DEADLINE);
         return new RecoveryAgent(
                 new RecoveryAgent.Spec(SELF, new UUID(0, 1), directory, directory, peers, events -> hypervisor),
-                new CorePermits(SELF, observation -> {}, Optional::empty),
-                alert -> {});
+                new CorePermits(SELF, observation -> {}, Optional::empty, new ReplyRouter(1L << 50)),
+                () -> new Scan.Cell(Optional.empty(), Set.of(), false));
     }
 }

@@ -158,7 +158,11 @@ class ReplicaFilesTest {
     @Test
     void claimsNoProgressBesideADamagedEntry() throws Exception {
         replica.run(core -> core.catalog()
-                .merge(Bundle.of(new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, 9)), List.of()))));
+                .merge(new Bundle(
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, 9)), List.of()))));
         assertThat(reached()).isEqualTo(9);
         Files.writeString(directory.resolve("vm-" + VM + ".json"), "");
         assertThat(reached()).isZero();
@@ -266,7 +270,7 @@ class ReplicaFilesTest {
         Replica next = loaded(directory);
         assertThat(next.written).isEmpty();
         var reached = new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, count)), List.of());
-        next.run(core -> core.catalog().merge(Bundle.of(reached)));
+        next.run(core -> core.catalog().merge(new Bundle(List.of(), List.of(), List.of(), reached)));
 
         scanTwice(next, 0);
         assertThat(next.all().vms()).as("beside a member of unknown release").hasSize(count);

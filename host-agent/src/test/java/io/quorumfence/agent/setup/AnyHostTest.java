@@ -32,7 +32,8 @@ class AnyHostTest {
     private static final String BMC =
             "agent: {power: {hosts: [{host: h1, levels: [{devices: [{agent: fence_ipmilan}]}]}]}}\n";
     private static final List<String> ALL = List.of("h1", "h2", "h3");
-    private static final ApplyOptions OVERWRITE = new ApplyOptions(true, false, false, Set.of(), Set.of());
+    private static final ApplyOptions OVERWRITE =
+            new ApplyOptions(true, false, false, Set.of(), Set.of(), false, false);
     private static final ApplyOptions AUTHORITY =
             new ApplyOptions(false, false, false, Set.of(), Set.of(), true, false);
     private static final ApplyOptions SSH_KEY = new ApplyOptions(false, false, false, Set.of(), Set.of(), false, true);
@@ -67,12 +68,13 @@ class AnyHostTest {
     }
 
     private String apply(String machine, String text, ApplyOptions options) throws IOException {
-        new CellApply(CellFile.parse("f", new CellText(text, machine, "/f")), keys, cell, steps()).run(options);
+        new CellApply(CellFile.parse("f", new CellText(text, machine, "/f")), keys, cell, steps())
+                .run(options, new ApplyReport());
         return said();
     }
 
     private String apply(String machine, String text) throws IOException {
-        return apply(machine, text, ApplyOptions.NONE);
+        return apply(machine, text, FakeCell.PLAIN);
     }
 
     private StoredCellFile stored(String host) throws IOException {
@@ -89,8 +91,8 @@ class AnyHostTest {
             assertThatThrownBy(() -> apply("h1", old))
                     .hasMessageContainingAll("nothing was changed", "coordinator.permit.ttl (changed from h2)");
         }
-        CellFile old = CellFile.parse("f", FILE);
-        assertThatThrownBy(() -> new HostRejoin(old, keys, cell, steps()).run(old.host("h1")))
+        CellFile old = FakeCell.parse("f", FILE);
+        assertThatThrownBy(() -> new HostRejoin(old, keys, cell, steps()).run(old.host("h1"), false))
                 .hasMessageContaining("outdated");
         assertThat(apply("h1", FILE + TTL)).endsWith("Nothing to do.");
         assertThat(apply("h1", FILE, OVERWRITE)).contains("would undo", "permit.ttl: 3m -> unset");
@@ -139,11 +141,12 @@ class AnyHostTest {
 
     @Test
     void ofTwoCommandsAtOnceTheLaterOneStops() {
-        CellFile other = CellFile.parse("f", FILE);
+        CellFile other = FakeCell.parse("f", FILE);
         AppliedFile theirs = AppliedFile.NONE.after(other.options().text(), List.of());
-        Steps slow = new Steps(false, line -> cell.run(other.host("h1"), theirs.storing()));
+        Steps slow = new Steps(false, line -> cell.run(other.host("h1"), theirs.storing()), question -> true);
 
-        assertThatThrownBy(() -> new CellApply(CellFile.parse("f", FILE + TTL), keys, cell, slow).run(OVERWRITE))
+        assertThatThrownBy(() -> new CellApply(FakeCell.parse("f", FILE + TTL), keys, cell, slow)
+                        .run(OVERWRITE, new ApplyReport()))
                 .hasMessageContaining("another command has changed the cell file");
     }
 
@@ -193,7 +196,7 @@ class AnyHostTest {
             assertThat(fresh.read(host, AppliedFile.NAME)).contains("8443");
         }
         assertThat(fresh.read("h2", "tokens")).isEqualTo(fresh.read("h1", "tokens"));
-        fresh.apply(corrected, ApplyOptions.NONE, false);
+        fresh.apply(corrected, FakeCell.PLAIN, false);
         assertThat(fresh.said).anyMatch(line -> line.contains("Nothing to do"));
 
         assertThat(new FakeCell(place, hosts(1, 2) + TTL).read("h1", "coordinator.yaml"))
@@ -211,7 +214,7 @@ class AnyHostTest {
     @Test
     void applyLeavesWorkToDoIfNoHostHasJoined() throws IOException {
         cell.hasNobodyJoined = true;
-        assertThat(cell.apply(FILE, ApplyOptions.NONE, false)).isFalse();
+        assertThat(cell.apply(FILE, FakeCell.PLAIN, false)).isFalse();
         assertThat(said()).contains("No host has joined", "qf doctor").doesNotContain("Nothing to do");
     }
 
@@ -228,8 +231,8 @@ class AnyHostTest {
 
     private JsonObject report(String text, boolean dryRun) throws IOException {
         ApplyReport report = new ApplyReport();
-        new CellApply(CellFile.parse("cell.yaml", text), keys, cell, new Steps(dryRun, line -> {}))
-                .run(ApplyOptions.NONE, report);
+        new CellApply(FakeCell.parse("cell.yaml", text), keys, cell, new Steps(dryRun, line -> {}, question -> true))
+                .run(FakeCell.PLAIN, report);
         return new JsonObject(report.json(dryRun));
     }
 
@@ -293,7 +296,7 @@ class AnyHostTest {
             }
             return cell.run(host, script);
         };
-        CellFile file = CellFile.parse("f", FILE + "agent: {rho: 9}");
+        CellFile file = FakeCell.parse("f", FILE + "agent: {rho: 9}");
         CellEnforce enforce = new CellEnforce(file, unsafe, steps());
 
         assertThatThrownBy(() -> enforce.run(HookMode.WARN, Set.of())).hasMessageEndingWith("--ignore ssh");
@@ -308,7 +311,7 @@ class AnyHostTest {
     @Test
     void theAppliedFileDoesNotUndoEnforce() throws IOException {
         apply("h1", FILE + "mode: shadow\n");
-        new CellEnforce(CellFile.parse("f", FILE), cell, steps()).run(HookMode.ENFORCE, Set.of());
+        new CellEnforce(FakeCell.parse("f", FILE), cell, steps()).run(HookMode.ENFORCE, Set.of());
         assertThat(apply("h2", stored("h2").text())).endsWith("Nothing to do.");
     }
 
@@ -318,7 +321,7 @@ class AnyHostTest {
         keys = new CellKeys(directory.resolve("new keys"));
         CellFile file = stored("h2").file();
         HostRejoin rejoin = new HostRejoin(file, keys, cell, steps());
-        assertThatThrownBy(() -> rejoin.run(file.host("h1"))).hasMessageContaining("--replace-authority");
+        assertThatThrownBy(() -> rejoin.run(file.host("h1"), false)).hasMessageContaining("--replace-authority");
 
         rejoin.run(file.host("h1"), true);
 
@@ -337,14 +340,14 @@ class AnyHostTest {
         apply("h1", FILE, AUTHORITY);
         cell.down.clear();
         cell.cutOff.add("h3");
-        cell.apply(FILE, ApplyOptions.NONE, true);
+        cell.apply(FILE, FakeCell.PLAIN, true);
         assertThat(said()).contains("would trust the new authority on h3").doesNotContain("on h1");
 
         cell.down.put("h3", Life.OFF);
         keys = new CellKeys(directory.resolve("third"));
         apply("h1", FILE, AUTHORITY);
         cell.down.clear();
-        assertThat(cell.apply(FILE, ApplyOptions.NONE, true)).isFalse();
+        assertThat(cell.apply(FILE, FakeCell.PLAIN, true)).isFalse();
         assertThat(said()).contains("authority is unfinished: name").doesNotContain("would");
     }
 
@@ -365,7 +368,7 @@ class AnyHostTest {
 
         cell.erase("h3");
         CellFile file = stored("h2").file();
-        new HostRejoin(file, cell.keys, cell, steps()).run(file.host("h3"));
+        new HostRejoin(file, cell.keys, cell, steps()).run(file.host("h3"), false);
         assertThat(cell.read("h3", SshKeySteps.AUTHORIZED)).doesNotContain(before);
     }
 

@@ -29,9 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** What {@code qf cell apply} plans, refuses and leaves behind. CellApplyTest runs it on real hosts. */
 class CellApplyPlanTest {
     private static final String FILE = hosts(1, 2, 3);
-    private static final ApplyOptions OVERWRITE = new ApplyOptions(true, false, false, Set.of(), Set.of());
-    private static final ApplyOptions RENEW = new ApplyOptions(false, true, false, Set.of(), Set.of());
-    private static final ApplyOptions ROTATE = new ApplyOptions(false, false, true, Set.of(), Set.of());
+    private static final ApplyOptions OVERWRITE =
+            new ApplyOptions(true, false, false, Set.of(), Set.of(), false, false);
+    private static final ApplyOptions RENEW = new ApplyOptions(false, true, false, Set.of(), Set.of(), false, false);
+    private static final ApplyOptions ROTATE = new ApplyOptions(false, false, true, Set.of(), Set.of(), false, false);
 
     private static FakeCell model;
 
@@ -56,16 +57,16 @@ class CellApplyPlanTest {
     }
 
     private String apply(String file) throws IOException {
-        return apply(file, ApplyOptions.NONE);
+        return apply(file, FakeCell.PLAIN);
     }
 
     private Plan plan(String file, ApplyOptions options, Instant now) throws IOException {
         return CellApply.plan(
-                CellState.of(CellFile.parse("cell.yaml", file), KeyState.of(cell.keys), cell), Map.of(), options, now);
+                CellState.of(FakeCell.parse("cell.yaml", file), KeyState.of(cell.keys), cell), Map.of(), options, now);
     }
 
     private Plan plan(String file) throws IOException {
-        return plan(file, ApplyOptions.NONE, Instant.now());
+        return plan(file, FakeCell.PLAIN, Instant.now());
     }
 
     private static List<String> steps(Plan plan) {
@@ -111,12 +112,7 @@ class CellApplyPlanTest {
     void anEditOnAHostIsTakenIntoTheFileOrOverwrittenOnRequest() throws IOException {
         append("h2", "agent.yaml", "rho: 500 # measured");
         append("h1", "coordinator.yaml", "permit: {ttl: 300s}");
-        refuses(
-                FILE,
-                ApplyOptions.NONE,
-                "h2: agent.yaml was edited there (rho: 500)",
-                "(permit.ttl: 5m)",
-                "--overwrite");
+        refuses(FILE, FakeCell.PLAIN, "h2: agent.yaml was edited there (rho: 500)", "(permit.ttl: 5m)", "--overwrite");
 
         String kept = FILE.replace("127.0.0.2}", "127.0.0.2, agent: {rho: 500}}") + "coordinator: {permit: {ttl: 5m}}";
         apply(kept);
@@ -144,7 +140,7 @@ class CellApplyPlanTest {
             Files.delete(cell.file(host, "coordinators"));
         }
         Files.delete(cell.file("h3", "coordinator.yaml"));
-        refuses(FILE + "agent: {rho: 9, watchdog: {kind: none}}", ApplyOptions.NONE, "may have been edited", "kind");
+        refuses(FILE + "agent: {rho: 9, watchdog: {kind: none}}", FakeCell.PLAIN, "may have been edited", "kind");
         assertThat(plan(FILE + "agent: {rho: 9}").refusals()).isEmpty();
 
         assertThat(apply(FILE)).contains("start a coordinator on h3").doesNotContain("change agent.yaml");
@@ -163,16 +159,16 @@ class CellApplyPlanTest {
 
     @Test
     void refusesWhatARunningCellCannotTake() {
-        refuses(FILE + "agent: {ports: {datagram: 7000}}", ApplyOptions.NONE, "cannot change while the cell runs");
-        refuses(FILE.replace("127.0.0.3", "127.0.0.4"), ApplyOptions.NONE, "the cell knows h3 at");
-        refuses(FILE.replace("c1", "c2"), ApplyOptions.NONE, "qf cell init");
+        refuses(FILE + "agent: {ports: {datagram: 7000}}", FakeCell.PLAIN, "cannot change while the cell runs");
+        refuses(FILE.replace("127.0.0.3", "127.0.0.4"), FakeCell.PLAIN, "the cell knows h3 at");
+        refuses(FILE.replace("c1", "c2"), FakeCell.PLAIN, "qf cell init");
         cell.down.put("h3", Life.LIVING);
-        refuses(FILE, ApplyOptions.NONE, "h3: no route to host");
+        refuses(FILE, FakeCell.PLAIN, "h3: no route to host");
     }
 
     @Test
     void refusesAnotherHostsMachineAndACellWithoutCoordinators() throws IOException {
-        refuses(hosts(1, 2, 3, 4) + "coordinators: [h4]", ApplyOptions.NONE, "no coordinator would be left");
+        refuses(hosts(1, 2, 3, 4) + "coordinators: [h4]", FakeCell.PLAIN, "no coordinator would be left");
         Files.writeString(cell.file("h3", "agent.yaml"), Files.readString(cell.file("h2", "agent.yaml")));
         refuses(FILE, OVERWRITE, "belongs to another cell or host");
     }
@@ -181,12 +177,13 @@ class CellApplyPlanTest {
     void anEditWhileTheCommandRunsIsKeptAndStopsIt() {
         RemoteShell editing = (host, script) -> {
             if (script.contains("cell restart")) {
-                cell.run(CellFile.parse("cell.yaml", FILE).host("h2"), "echo 'rho: 7' >>" + GeneratedFiles.AGENT);
+                cell.run(FakeCell.parse("cell.yaml", FILE).host("h2"), "echo 'rho: 7' >>" + GeneratedFiles.AGENT);
             }
             return cell.run(host, script);
         };
-        CellFile file = CellFile.parse("cell.yaml", FILE + "agent: {rho: 9}");
-        assertThatThrownBy(() -> new CellApply(file, cell.keys, editing, new Steps(false, line -> {})).run(OVERWRITE))
+        CellFile file = FakeCell.parse("cell.yaml", FILE + "agent: {rho: 9}");
+        assertThatThrownBy(() -> new CellApply(file, cell.keys, editing, new Steps(false, line -> {}, question -> true))
+                        .run(OVERWRITE, new ApplyReport()))
                 .hasMessageContaining("has changed meanwhile");
         assertThat(cell.file("h2", "agent.yaml")).content().contains("rho: 7");
         assertThat(cell.restarts).containsExactly("h1");
@@ -199,10 +196,11 @@ class CellApplyPlanTest {
                 .replace("0.2}", "0.2, agent: {watchdog: {device: /dev/watchdog1}}}");
         apply(file + "mode: enforce");
         Settings before = cell.settings("h2", "agent.yaml");
-        CellFile parsed = CellFile.parse("cell.yaml", file);
+        CellFile parsed = FakeCell.parse("cell.yaml", file);
         new RemoteAgent(cell, parsed.host("h2")).retire();
 
-        new HostRejoin(parsed, cell.keys, cell, new Steps(false, line -> {})).run(parsed.host("h2"));
+        new HostRejoin(parsed, cell.keys, cell, new Steps(false, line -> {}, question -> true))
+                .run(parsed.host("h2"), false);
         assertThat(cell.settings("h2", "agent.yaml").differences(before)).isEmpty();
     }
 
@@ -212,8 +210,8 @@ class CellApplyPlanTest {
         cell.oldPackage.add("h2");
         cell.oldProcess.add("h3");
         String[] why = {"current agent on h2: upgrade", "current agent on h3: run systemctl restart"};
-        refuses(hosts(1, 2, 3, 4), ApplyOptions.NONE, why);
-        refuses(hosts(1, 2), ApplyOptions.NONE, why);
+        refuses(hosts(1, 2, 3, 4), FakeCell.PLAIN, why);
+        refuses(hosts(1, 2), FakeCell.PLAIN, why);
         refuses(FILE, RENEW, why);
         refuses(FILE, ROTATE, why);
         apply(FILE + "agent: {rho: 9}");
@@ -224,13 +222,13 @@ class CellApplyPlanTest {
     @Nightly
     void aHostIsRemovedOnlyWithoutVmsOrProvenOff() throws IOException {
         cell.vms.put("h3", 2);
-        refuses(hosts(1, 2), ApplyOptions.NONE, "to remove h3: it runs 2 VMs");
+        refuses(hosts(1, 2), FakeCell.PLAIN, "to remove h3: it runs 2 VMs");
         cell.down.put("h3", Life.SILENT);
-        refuses(hosts(1, 2), ApplyOptions.NONE, "qf host confirm-dead h3");
+        refuses(hosts(1, 2), FakeCell.PLAIN, "qf host confirm-dead h3");
         cell.down.put("h3", Life.FENCED);
-        refuses(hosts(1, 2), ApplyOptions.NONE, "--off h3");
+        refuses(hosts(1, 2), FakeCell.PLAIN, "--off h3");
 
-        apply(hosts(1, 2), new ApplyOptions(false, false, true, Set.of("h3"), Set.of()));
+        apply(hosts(1, 2), new ApplyOptions(false, false, true, Set.of("h3"), Set.of(), false, false));
         assertThat(cell.record).containsEntry("h3", Standing.REMOVED);
         assertThat(apply(hosts(1, 2))).endsWith("Nothing to do.");
         CellConfig left = GeneratedFiles.parse("h1", Files.readString(cell.file("h1", "agent.yaml")))
@@ -268,10 +266,9 @@ class CellApplyPlanTest {
     @Nightly
     void certificatesAreRenewedBeforeTheyExpireAndOldAndNewAcceptEachOther() throws Exception {
         Instant late = Instant.now().plus(Duration.ofDays(3600));
-        assertThat(plan(FILE, ApplyOptions.NONE, late.minus(Duration.ofDays(60)))
-                        .steps())
+        assertThat(plan(FILE, FakeCell.PLAIN, late.minus(Duration.ofDays(60))).steps())
                 .isEmpty();
-        assertThat(steps(plan(FILE, ApplyOptions.NONE, late)).get(0)).startsWith("renew the authority");
+        assertThat(steps(plan(FILE, FakeCell.PLAIN, late)).get(0)).startsWith("renew the authority");
 
         var authority = KeyState.certificates(Files.readString(cell.file("h1", "tls/ca.pem")));
         var host = KeyState.certificates(Files.readString(cell.file("h1", "tls/host.pem")));
@@ -283,7 +280,7 @@ class CellApplyPlanTest {
                 .hasSameTextualContentAs(cell.keys.shared("ca.pem"));
 
         Files.move(cell.keys.directory(), directory.resolve("safe"));
-        assertThat(plan(FILE, ApplyOptions.NONE, late).leftOver())
+        assertThat(plan(FILE, FakeCell.PLAIN, late).leftOver())
                 .singleElement()
                 .asString()
                 .contains("--keys");
@@ -316,7 +313,7 @@ class CellApplyPlanTest {
 
         refuses(
                 FILE + ttl + "agent: {rho: 9}",
-                ApplyOptions.NONE,
+                FakeCell.PLAIN,
                 "nothing was changed",
                 "the agent of h1 would have to restart");
         apply(FILE + ttl);

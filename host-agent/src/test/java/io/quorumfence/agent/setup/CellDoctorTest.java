@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the cell's report takes over from a coordinator. */
 class CellDoctorTest {
-    private static final CellFile CELL = CellFile.parse("cell.yaml", """
+    private static final CellFile CELL = FakeCell.parse("cell.yaml", """
             cell: c1
             hosts: [{host: h1, address: 127.0.0.1}, {host: h2, address: 127.0.0.2}]
             coordinators: [h2]

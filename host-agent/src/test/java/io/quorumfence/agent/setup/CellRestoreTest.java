@@ -67,8 +67,8 @@ class CellRestoreTest {
 
     private void restore(CellKeys keys, Optional<String> file, Set<String> off) throws IOException {
         cell.said.clear();
-        new CellRestore(archive, file.map(text -> CellFile.parse("cell.yaml", text)))
-                .run(keys, off, cell, new Steps(false, cell.said::add));
+        new CellRestore(archive, file.map(text -> FakeCell.parse("cell.yaml", text)))
+                .run(keys, off, cell, new Steps(false, cell.said::add, question -> true));
     }
 
     private void restore() throws IOException {
@@ -181,7 +181,7 @@ class CellRestoreTest {
             return cell.run(host, script);
         };
         assertThatThrownBy(() -> new CellRestore(archive, Optional.empty())
-                        .run(cell.keys, Set.of(), living, new Steps(false, cell.said::add)))
+                        .run(cell.keys, Set.of(), living, new Steps(false, cell.said::add, question -> true)))
                 .hasMessage("the cell still runs");
         assertThat(Stream.of("tokens", "agent.yaml", "restore-unfinished", CATALOG))
                 .noneMatch(name -> Files.exists(cell.file("h1", name).normalize()));

@@ -24,7 +24,7 @@ class CellSetupTest {
             hosts: [{host: h1, address: 127.0.0.1}, {host: h2, address: 127.0.0.2}]
             storages: [/srv/q/, /dev/q]
             """;
-    private static final CellFile CELL = CellFile.parse("cell.yaml", TEXT);
+    private static final CellFile CELL = FakeCell.parse("cell.yaml", TEXT);
     private static final String BLANK = """
             port 22
             package agent
@@ -52,7 +52,7 @@ class CellSetupTest {
             changes.add(script);
             return script.contains("unusable-storages") && !isFirst ? "s1: no such file" : "";
         };
-        new CellInit(CELL, new CellKeys(directory), shell, new Steps(dryRun, said::add)).run();
+        new CellInit(CELL, new CellKeys(directory), shell, new Steps(dryRun, said::add, question -> true)).run();
     }
 
     @Test
@@ -108,7 +108,7 @@ class CellSetupTest {
         "'coordinators: [h3]', not among the hosts"
     })
     void aMistakeInTheCellFileIsNamed(String line, String why) {
-        assertThatThrownBy(() -> CellFile.parse("cell.yaml", TEXT + line)).hasMessageContainingAll("cell.yaml: ", why);
+        assertThatThrownBy(() -> FakeCell.parse("cell.yaml", TEXT + line)).hasMessageContainingAll("cell.yaml: ", why);
     }
 
     @ParameterizedTest
@@ -120,14 +120,14 @@ class CellSetupTest {
         "'agent: {agentProperties: /etc/cloudstack/agent/agent.properties}', false"
     })
     void aNewCellMovesVmsOffLostDisksWhereItsActionAllowsIt(String line, boolean moves) {
-        GeneratedFiles files = new GeneratedFiles(CellFile.parse("cell.yaml", TEXT + line));
+        GeneratedFiles files = new GeneratedFiles(FakeCell.parse("cell.yaml", TEXT + line));
 
         assertThat(files.agentConfig().selfFence().lostAfter().isPresent()).isEqualTo(moves);
     }
 
     @Test
     void theKeeperGetsTheConfiguredWatchdog() {
-        CellFile cell = CellFile.parse("f", TEXT + "agent: {profile: patient, watchdog: {accept: softdog}}");
+        CellFile cell = FakeCell.parse("f", TEXT + "agent: {profile: patient, watchdog: {accept: softdog}}");
         assertThat(GeneratedFiles.keeperUnit(new GeneratedFiles(cell).agentConfig()))
                 .contains("--timeout-ms 10000 --kind device --watchdog /dev/watchdog --accept-softdog")
                 .doesNotContain("--daemon");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the scripts with a directory for each host. InstallGuideTest runs them with the real {@code qf}. */
 class ClientSetupTest {
-    private static final CellFile CELL = CellFile.parse("cell.yaml", """
+    private static final CellFile CELL = FakeCell.parse("cell.yaml", """
             cell: c1
             hosts: [{host: h1, address: 127.0.0.1}, {host: h2, address: 127.0.0.2}, {host: h3, address: 127.0.0.3}]
             storages: [/srv/q/]
@@ -62,7 +62,7 @@ class ClientSetupTest {
             assertThat(run.code()).as(run.complaint()).isZero();
             return run.out();
         };
-        new ClientSetup(CELL, shell, new Steps(false, said::add)).connect();
+        new ClientSetup(CELL, shell, new Steps(false, said::add, question -> true)).connect();
     }
 
     @Test
@@ -101,7 +101,7 @@ class ClientSetupTest {
     @Test
     void longHostNamesGiveDistinctValidTokenNames() {
         String name = "a-host-name-that-is-too-long-";
-        CellFile cell = CellFile.parse("f", """
+        CellFile cell = FakeCell.parse("f", """
                 cell: c1
                 hosts: [{host: %s1, address: 127.0.0.1}, {host: %s2, address: 127.0.0.2}]
                 storages: [/srv/q/]

@@ -44,7 +44,7 @@ class EtcdStepsTest {
 
     @Test
     void oneWordStandsForThreeMembersOnTheLastNetwork() {
-        CellFile file = CellFile.parse("cell.yaml", """
+        CellFile file = FakeCell.parse("cell.yaml", """
                 cell: c1
                 storages: [etcd]
                 hosts:
@@ -69,7 +69,7 @@ class EtcdStepsTest {
             etcd, etcd                            | may be listed only once
             """)
     void namesWhatIsWrongWithTheEntry(String entry, String complaint) {
-        assertThatThrownBy(() -> CellFile.parse("cell.yaml", file(entry, 1, 2, 3, 4)))
+        assertThatThrownBy(() -> FakeCell.parse("cell.yaml", file(entry, 1, 2, 3, 4)))
                 .hasMessageContaining("cell.yaml")
                 .hasMessageContaining("storages: etcd " + complaint);
     }
@@ -114,8 +114,9 @@ class EtcdStepsTest {
         systemctl("h1", "disable");
         cell.erase("h1");
         install("h1");
-        CellFile parsed = CellFile.parse("cell.yaml", three);
-        new HostRejoin(parsed, cell.keys, cell, new Steps(false, cell.said::add)).run(parsed.host("h1"));
+        CellFile parsed = FakeCell.parse("cell.yaml", three);
+        new HostRejoin(parsed, cell.keys, cell, new Steps(false, cell.said::add, question -> true))
+                .run(parsed.host("h1"), false);
         assertThat(voters("h1")).hasSize(3).doesNotContainValue(first.get("h1"));
 
         systemctl("h3", "disable");
@@ -197,7 +198,7 @@ class EtcdStepsTest {
         assertThat(applied.switchesOn()).isTrue();
         String script = EtcdAuthority.certifying(
                 new CellKeys(directory.resolve("keys")),
-                CellFile.parse("cell.yaml", applied.text()).host("h2"));
+                FakeCell.parse("cell.yaml", applied.text()).host("h2"));
         Files.writeString(
                 etc.resolve("tls/etcd.key"),
                 script.substring(script.indexOf("-----"), script.lastIndexOf("-----") + 5));

@@ -131,9 +131,9 @@ final class FakeCell implements RemoteShell {
         this.linkSpeeds = linkSpeeds;
         this.directory = directory;
         keys = new CellKeys(directory.resolve("keys"));
-        CellFile file = CellFile.parse("cell.yaml", text);
+        CellFile file = parse("cell.yaml", text);
         file.hosts().forEach(host -> record.put(host.id().value(), Standing.MEMBER));
-        new CellInit(file, keys, this, new Steps(false, said::add)).run();
+        new CellInit(file, keys, this, new Steps(false, said::add, question -> true)).run();
         storageKey = Files.readString(keys.shared("mac.key"));
         restarts.clear();
     }
@@ -161,7 +161,8 @@ final class FakeCell implements RemoteShell {
 
     boolean apply(String text, ApplyOptions options, boolean dryRun) throws IOException {
         said.clear();
-        return new CellApply(CellFile.parse("cell.yaml", text), keys, this, new Steps(dryRun, said::add)).run(options);
+        return new CellApply(parse("cell.yaml", text), keys, this, new Steps(dryRun, said::add, question -> true))
+                .run(options, new ApplyReport());
     }
 
     Path file(String host, String name) {
@@ -336,5 +337,11 @@ final class FakeCell implements RemoteShell {
             keys.add(Files.readString(file(name, path.toString().replace(GeneratedFiles.ETC, ""))));
         }
         return new Loaded(text, keys, read(name, "tls/ca.pem"), read(name, "tls/host.pem"), read(name, "ssh.key"));
+    }
+
+    static final ApplyOptions PLAIN = new ApplyOptions(false, false, false, Set.of(), Set.of(), false, false);
+
+    static CellFile parse(String name, String text) {
+        return CellFile.parse(name, new CellText(text, "", name));
     }
 }

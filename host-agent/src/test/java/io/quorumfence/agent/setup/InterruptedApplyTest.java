@@ -61,7 +61,7 @@ class InterruptedApplyTest {
     @Test
     void aNewHostWhoseAgentWaitsToJoinIsNotSetUpAgain() throws IOException {
         FakeCell cell = new FakeCell(directory, hosts(1));
-        cell.apply(hosts(1, 2), ApplyOptions.NONE, false);
+        cell.apply(hosts(1, 2), FakeCell.PLAIN, false);
         cell.record.put("h2", Standing.EXPECTED);
 
         assertThat(steps(cell, hosts(1, 2))).containsExactly("would wait until h2 has joined");
@@ -100,7 +100,7 @@ class InterruptedApplyTest {
     }
 
     private static List<String> steps(FakeCell cell, String file) throws IOException {
-        cell.apply(file, ApplyOptions.NONE, true);
+        cell.apply(file, FakeCell.PLAIN, true);
         return cell.said.stream().filter(line -> line.startsWith("would ")).toList();
     }
 
@@ -115,7 +115,7 @@ class InterruptedApplyTest {
             seen.add(steps);
             cell.budget = stride * Collections.frequency(seen, steps);
             try {
-                assertThat(cell.apply(file, ApplyOptions.NONE, false)).isTrue();
+                assertThat(cell.apply(file, FakeCell.PLAIN, false)).isTrue();
                 assertThat(runs * stride).isGreaterThan(10);
                 assertThat(steps(cell, file)).isEmpty();
                 return runs;

@@ -27,7 +27,7 @@ class MigrationNetworkTest {
               - {host: h2, addresses: {management: 127.0.0.2, storage: 127.0.0.5}}
             recovery: {mode: restart}
             """;
-    private static final CellFile CELL = CellFile.parse("cell.yaml", FILE);
+    private static final CellFile CELL = FakeCell.parse("cell.yaml", FILE);
 
     @TempDir
     Path directory;
@@ -62,9 +62,9 @@ class MigrationNetworkTest {
         assertThat(cell.said).anyMatch(line -> line.contains("migrate on the network storage (25 Gbit/s)"));
         assertThat(plane(cell)).isEqualTo("storage");
         cell.linkSpeeds = "100000 25000";
-        cell.apply(FILE, ApplyOptions.NONE, false);
+        cell.apply(FILE, FakeCell.PLAIN, false);
         assertThat(plane(cell)).isEqualTo("storage");
-        cell.apply(FILE.replace("restart}", "restart, migrationPlane: management}"), ApplyOptions.NONE, false);
+        cell.apply(FILE.replace("restart}", "restart, migrationPlane: management}"), FakeCell.PLAIN, false);
         assertThat(plane(cell)).isEqualTo("management");
     }
 

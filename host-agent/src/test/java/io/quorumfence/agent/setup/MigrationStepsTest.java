@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** What is planned. PatchDayTest runs the steps on real libvirt. */
 class MigrationStepsTest {
 
-    private static final CellFile CELL = CellFile.parse("cell.yaml", """
+    private static final CellFile CELL = FakeCell.parse("cell.yaml", """
             cell: c
             hosts: [{host: h1, address: 192.0.2.1}, {host: h2, address: 192.0.2.2}, {host: h3, address: 192.0.2.3}]
             storages: [/srv/q]

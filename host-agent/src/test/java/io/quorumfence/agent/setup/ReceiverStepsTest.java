@@ -66,13 +66,13 @@ class ReceiverStepsTest {
                         "without a user",
                         "coordinator: {receivers: []}",
                         "belongs at the top")
-                .forEach((text, error) -> assertThatThrownBy(() -> CellFile.parse("cell.yaml", HOSTS + text))
+                .forEach((text, error) -> assertThatThrownBy(() -> FakeCell.parse("cell.yaml", HOSTS + text))
                         .hasMessageContaining(error)
                         .hasMessageNotContaining("hunter2"));
     }
 
     private static String apply(FakeCell cell, String file) throws IOException {
-        cell.apply(file, ApplyOptions.NONE, false);
+        cell.apply(file, FakeCell.PLAIN, false);
         return String.join("\n", cell.said);
     }
 }

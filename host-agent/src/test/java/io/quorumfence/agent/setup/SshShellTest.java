@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Which addresses are tried. SshCommandTest uses one with a real sshd. */
 class SshShellTest {
-    private static final CellFile.Host HOST = CellFile.parse("cell.yaml", """
+    private static final CellFile.Host HOST = FakeCell.parse("cell.yaml", """
             cell: c1
             storages: [/dev/q]
             hosts:

@@ -23,7 +23,7 @@ class StorageStepsTest {
             new AgentView.Member("h2", AgentView.Standing.MEMBER, AgentView.Life.LIVING, 1)));
 
     private static CellFile file(String storages) {
-        return CellFile.parse("cell.yaml", """
+        return FakeCell.parse("cell.yaml", """
                 cell: c1
                 hosts: [{host: h1, address: 127.0.0.1}, {host: h2, address: 127.0.0.2}]
                 storages: %s

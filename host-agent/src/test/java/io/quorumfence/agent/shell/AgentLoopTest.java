@@ -9,6 +9,7 @@ import io.quorumfence.model.observation.Observation;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +34,8 @@ class AgentLoopTest {
     @SuppressWarnings("NullAway") // no step comes as far as to look at the state
     void anAgentWhoseStepThrowsEnds(boolean overflow) throws Exception {
         CountDownLatch ended = new CountDownLatch(1);
-        AgentLoop loop = new AgentLoop(vertx, System::nanoTime, new Broken(overflow), null, null, ended::countDown);
+        AgentLoop loop = new AgentLoop(
+                vertx, System::nanoTime, new Broken(overflow), null, null, ended::countDown, Optional::empty);
 
         loop.offer(new LocalObservation.Leaving());
 
@@ -63,7 +65,8 @@ class AgentLoopTest {
             }
         };
         Effectors nothing = new Effectors(any -> {}, any -> {}, any -> {}, any -> {});
-        AgentLoop flooded = new AgentLoop(vertx, System::nanoTime, flood, CoreFixture.state(), nothing, () -> {});
+        AgentLoop flooded =
+                new AgentLoop(vertx, System::nanoTime, flood, CoreFixture.state(), nothing, () -> {}, Optional::empty);
         loop.set(flooded);
 
         flooded.start(10);

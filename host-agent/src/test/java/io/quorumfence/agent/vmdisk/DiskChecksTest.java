@@ -3,6 +3,7 @@ package io.quorumfence.agent.vmdisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.agent.host.disk.Disks;
@@ -25,6 +26,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
@@ -84,7 +86,7 @@ class DiskChecksTest {
         Part part = Part.of(Part.PATH + disk, Part.Use.DISK);
         Disks disks = new Disks(Map.of("qf-lane", script("lane", "echo 0 lost Input/output error")));
         HostResources resources = new HostResources(Runnable::run, () -> {}, disks);
-        resources.probe(Set.of(part.need()), Set.of());
+        resources.probe(Set.of(part.need()), Set.of(), Map.of(), false, true);
         assertThat(resources.sight(part).flaw()).isEmpty();
 
         new DiskChecks(disks, secret -> "", Runnable::run, answers::add).read(List.of(file(1, disk, false)));
@@ -92,9 +94,10 @@ class DiskChecksTest {
         Part.Sight lost =
                 Part.Sight.present(List.of()).flawed(Part.Flaw.UNUSABLE, "a read fails with Input/output error");
         assertThat(resources.sight(part)).isEqualTo(lost);
-        Hypervisor unused = new LibvirtHypervisor("test:///default", true, () -> {});
+        Hypervisor unused = new LibvirtHypervisor(
+                "test:///default", new HostVms("test:///default"), () -> true, () -> {}, Path.of("unused"), List.of());
         assertThat(new StartCheck(resources)
-                        .run(unused, List.of(part), List.of(), Set.of())
+                        .run(unused, List.of(part), List.of(), Set.of(), Optional.empty())
                         .sights())
                 .containsValue(lost);
 
@@ -157,24 +160,19 @@ class DiskChecksTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void demotesOnlyADeviceThatIsStillFrozen() throws IOException {
+    void readsADeviceWithoutQuorumAsFrozen() throws IOException {
         Path drbdsetup =
                 script("drbdsetup", "echo \"$*\" >>\"$0.calls\"; cat \"$0.out\"; printf 'resource cs-1 {\\n}\\n'");
-        Disks disks = new Disks(Map.of("drbdsetup", drbdsetup, "qf-drbd-demote", drbdsetup));
+        Disks disks = new Disks(Map.of("drbdsetup", drbdsetup));
         DiskChecks checks = new DiskChecks(disks, secret -> "", Runnable::run, answers::add);
         Path output = dir.resolve("drbdsetup.out");
 
-        Files.writeString(output, DrbdStatusTest.output("suspended:no", "disk:UpToDate quorum:yes", "UpToDate"));
-        disks.failRequests(DRBD.name());
         Files.writeString(
                 output,
                 DrbdStatusTest.output("suspended:quorum force-io-failures:no", "disk:UpToDate quorum:no", "DUnknown"));
         checks.read(List.of(new Request(1, DRBD, false)));
-        disks.failRequests(DRBD.name());
 
         assertThat(next()).isEqualTo(ReadResult.FROZEN);
-        assertThat(dir.resolve("drbdsetup.calls"))
-                .hasContent("events2 --now all\nshow all\n" + "events2 --now all\n".repeat(2) + "cs-1");
+        assertThat(dir.resolve("drbdsetup.calls")).hasContent("events2 --now all\nshow all\n");
     }
 }

@@ -46,7 +46,7 @@ final class Yaml {
             }
             return new Yaml(name, root);
         } catch (YamlSyntaxException e) {
-            throw new ScenarioException(name + ":" + e.line() + ": " + e.problem());
+            throw new ScenarioException(name + ": " + e.getMessage());
         }
     }
 

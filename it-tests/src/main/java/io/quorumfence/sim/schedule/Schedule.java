@@ -281,7 +281,7 @@ public record Schedule(
                 shells ? Optional.of(new SshTarget(List.of("10.77.3.1"), 22, "root", "none")) : Optional.empty();
         List<Member> members = new ArrayList<>();
         for (int i = 1; i <= hosts; i++) {
-            members.add(new Member(HOSTS.get(i - 1), Map.of(), shell));
+            members.add(new Member(HOSTS.get(i - 1), Map.of(), shell, false));
         }
         List<StorageSpec> specs = new ArrayList<>();
         for (int i = 1; i <= storages; i++) {

@@ -10,12 +10,15 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.StorageCommand;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.BlockWrite;
 import io.quorumfence.wire.Layout;
+import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StorageBlocks;
 import io.quorumfence.wire.StorageHeader;
@@ -125,8 +128,8 @@ final class AheadAttacks {
         stage.powerOff(3);
         StorageBlocks blocks = blocks(stage);
         boolean siblingRead = isReadAtEveryCut(
-                (copy, number) -> blocks.sealBeat(dead.index, copy, number, last),
-                (copy, number) -> blocks.sealBeat(dead.index, copy, number, last),
+                (copy, number) -> blocks.sealBeat(dead.index, copy, number, last, BeatMarks.NONE),
+                (copy, number) -> blocks.sealBeat(dead.index, copy, number, last, BeatMarks.NONE),
                 pair -> blocks.openBeat(dead.index, dead.id, pair).slot());
         stage.must(siblingRead, "I7", "a torn copy of h3's last beat hides the one before");
         if (!readable) {
@@ -150,8 +153,8 @@ final class AheadAttacks {
         stage.powerOff(3);
         StorageBlocks blocks = blocks(stage);
         boolean siblingRead = isReadAtEveryCut(
-                (copy, number) -> blocks.sealBallot(dead.index, copy, number, older),
-                (copy, number) -> blocks.sealBallot(dead.index, copy, number, newer),
+                (copy, number) -> blocks.sealBallot(dead.index, copy, number, new Ballots(blocks).pack(older)),
+                (copy, number) -> blocks.sealBallot(dead.index, copy, number, new Ballots(blocks).pack(newer)),
                 pair -> blocks.openBallot(dead.index, pair).slot());
         stage.must(siblingRead, "I7", "a torn copy of h3's last ballot hides the one before");
         if (!readable) {
@@ -177,7 +180,7 @@ final class AheadAttacks {
                 Instant.EPOCH,
                 1,
                 true);
-        return new StorageBlocks(MacKeys.ofHex("ab".repeat(32)), header);
+        return new StorageBlocks(MacKeys.of(MacKey.ofHex("ab".repeat(32))), header);
     }
 
     /** One copy of an entry, as a lane writes it. */

@@ -3,9 +3,9 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.sim.script.DefaultCell.vmOf;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 
-import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.StopCalls;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
@@ -14,7 +14,6 @@ import io.quorumfence.sim.world.SimPlanner;
 import io.quorumfence.sim.world.SimRecovery;
 import io.quorumfence.sim.world.SimReports;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -87,7 +86,7 @@ final class CellOffAttacks {
         missInReboot();
         coordinator.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(vmOf(2))));
         mustRunOnly(20_000, 2);
-        coordinator.ask(new VmRequest.Wish(vmOf(3), true, Optional.empty(), Optional.empty(), false));
+        coordinator.ask(vmOf(3), new VmIntent.Wish(VmIntent.Goal.START, null, null, false));
         mustRunOnly(20_000, 2, 3);
         coordinator.cancelCellShutdown();
         mustRunOnly(20_000, 1, 2, 3);
@@ -100,7 +99,7 @@ final class CellOffAttacks {
         recovery.guests.policies.put(vmOf(3), VmPolicy.ofGuest(List.of(vmOf(2).toString()), null, "5s", null));
         cell.run(3_000);
         missInReboot();
-        coordinator.ask(new VmRequest.Wish(vmOf(3), true, Optional.empty(), Optional.empty(), false));
+        coordinator.ask(vmOf(3), new VmIntent.Wish(VmIntent.Goal.START, null, null, false));
         mustRunOnly(40_000, 2, 3);
     }
 

@@ -66,7 +66,7 @@ final class DefaultCell {
 
     static boolean alerts(Stage stage, int host, String code) {
         AgentState state = Objects.requireNonNull(stage.h(host).agent.state());
-        return Alerts.standing(state, stage.h(host).nowNs()).stream()
+        return Alerts.withSubjects(state, stage.h(host).nowNs()).stream()
                 .anyMatch(alert -> alert.code().equals(code));
     }
 }

@@ -207,8 +207,8 @@ final class HookAttacks {
     /** Read before the start was allowed: one shows the run before it, one has a gap before qemu is there. */
     static void oldLists(SimHost host) {
         VmSeen old = new VmSeen(Stage.VM, "vm", 1, 1, "running");
-        host.agent.offer(new LocalObservation.VmsListed(List.of(old), true, false, 0));
-        host.agent.offer(new LocalObservation.VmsListed(List.of(), true, false, 0));
+        host.agent.offer(new LocalObservation.VmsListed(List.of(old), true, true, false, false, 0));
+        host.agent.offer(new LocalObservation.VmsListed(List.of(), true, true, false, false, 0));
     }
 
     /** Found by seed 2080686789: libvirt does not say where a migration comes from. */

@@ -4,9 +4,9 @@ import static io.quorumfence.sim.script.RecoveryStage.START_MS;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 import static io.quorumfence.sim.script.RecoveryStage.attack;
 
-import io.quorumfence.coordinator.core.recovery.VmRequest;
-import io.quorumfence.model.HostId;
+import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.SimPlanner;
@@ -14,7 +14,6 @@ import io.quorumfence.sim.world.VmSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.IntFunction;
 
 /** Stopped VMs, and operators who start and move them while hosts fail. */
 final class InventoryAttacks {
@@ -56,17 +55,16 @@ final class InventoryAttacks {
         cell.run(3 * START_MS);
     }
 
-    static VmRequest.Wish wish(RecoveryStage cell, VmId vm, boolean starts, int host, int from) {
-        IntFunction<Optional<HostId>> named = n -> n == ANY ? Optional.empty() : Optional.of(cell.h(n).id);
-        return new VmRequest.Wish(vm, starts, named.apply(host), named.apply(from), false);
+    static VmIntent.Wish wish(RecoveryStage cell, VmIntent.Goal goal, int host) {
+        return new VmIntent.Wish(goal, host == ANY ? null : cell.h(host).id, null, false);
     }
 
-    static VmRequest start(RecoveryStage cell, VmId vm, int host) {
-        return cell.coordinator.ask(wish(cell, vm, true, host, ANY));
+    static Request start(RecoveryStage cell, VmId vm, int host) {
+        return cell.coordinator.ask(vm, wish(cell, VmIntent.Goal.START, host));
     }
 
     /** @param code empty for a success */
-    static void mustEnd(RecoveryStage cell, VmRequest request, String code) {
+    static void mustEnd(RecoveryStage cell, Request request, String code) {
         cell.stage.await(REQUEST_MS + START_MS, () -> request.outcome().isPresent());
         cell.stage.must(
                 request.outcome().filter(outcome -> outcome.code().equals(code)).isPresent(),
@@ -112,7 +110,7 @@ final class InventoryAttacks {
         cell.stage.powerOff(1);
         mustEnd(
                 cell,
-                cell.recovery.startCoordinator().ask(wish(cell, VM, true, ANY, ANY)),
+                cell.recovery.startCoordinator().ask(VM, wish(cell, VmIntent.Goal.START, ANY)),
                 isEdited ? "catalog-behind" : "");
     }
 
@@ -142,7 +140,7 @@ final class InventoryAttacks {
     private static void undefined(RecoveryStage cell) {
         stop(cell);
         cell.loseFirstHost();
-        mustEnd(cell, cell.coordinator.ask(wish(cell, VM, false, 2, ANY)), "");
+        mustEnd(cell, cell.coordinator.ask(VM, wish(cell, VmIntent.Goal.MOVE, 2)), "");
         mustBeStoppedOn(cell, VM, "h2");
         mustEnd(cell, start(cell, VM, ANY), "");
         stop(cell);
@@ -161,7 +159,10 @@ final class InventoryAttacks {
         VmSpec second = cell.owners.define(cell.h(2), NEW);
         mustEnd(cell, start(cell, NEW, ANY), "definitions-differ");
         mustBeStoppedOn(cell, NEW, "h1", "h2");
-        mustEnd(cell, cell.coordinator.ask(wish(cell, NEW, true, 1, 2)), "");
+        mustEnd(
+                cell,
+                cell.coordinator.ask(NEW, new VmIntent.Wish(VmIntent.Goal.START, cell.h(1).id, cell.h(2).id, false)),
+                "");
         mustRun(cell, 1, second);
         cell.h(1).vms.stop(NEW);
         cell.run(2 * START_MS);
@@ -179,10 +180,10 @@ final class InventoryAttacks {
     }
 
     /** Returns while the destination checks the disks. */
-    private static VmRequest orderSlowStart(RecoveryStage cell) {
+    private static Request orderSlowStart(RecoveryStage cell) {
         stop(cell);
         cell.recovery.checkDelayNs = 10_000 * SimCell.MILLI;
-        VmRequest request = start(cell, VM, ANY);
+        Request request = start(cell, VM, ANY);
         cell.within(REQUEST_MS, () -> request.progress().startsWith("permit "), "the VM gets no permit");
         cell.run(START_MS);
         cell.recovery.checkDelayNs = 0;
@@ -191,7 +192,7 @@ final class InventoryAttacks {
 
     private static void destinationDies(RecoveryStage cell) {
         Optional<VmSpec> before = cell.live();
-        VmRequest request = orderSlowStart(cell);
+        Request request = orderSlowStart(cell);
         cell.stage.powerOff(1);
         mustEnd(cell, request, "");
         cell.mustRunAs(before, START_MS);
@@ -202,13 +203,13 @@ final class InventoryAttacks {
         cell.coordinator.kill();
         SimPlanner next = cell.recovery.startCoordinator();
         cell.mustHaveStarted(1, BOOT_MS);
-        mustEnd(cell, next.ask(wish(cell, VM, true, ANY, ANY)), "");
+        mustEnd(cell, next.ask(VM, wish(cell, VmIntent.Goal.START, ANY)), "");
     }
 
     private static void moveBreaks(RecoveryStage cell) {
         Optional<VmSpec> before = cell.live();
         stop(cell);
-        VmRequest move = cell.coordinator.ask(wish(cell, VM, false, 2, ANY));
+        Request move = cell.coordinator.ask(VM, wish(cell, VmIntent.Goal.MOVE, 2));
         cell.within(REQUEST_MS, () -> cell.domains(2).stored(VM).isPresent(), "h2 does not define the VM");
         cell.stage.powerOff(2);
         mustEnd(cell, move, "not-migrated");
@@ -222,8 +223,8 @@ final class InventoryAttacks {
     private static void twice(RecoveryStage cell) {
         SimPlanner other = cell.recovery.startCoordinator();
         stop(cell);
-        VmRequest second = start(cell, VM, 2);
-        VmRequest third = other.ask(wish(cell, VM, true, 3, ANY));
+        Request second = start(cell, VM, 2);
+        Request third = other.ask(VM, wish(cell, VmIntent.Goal.START, 3));
         cell.mustHaveStarted(1, BOOT_MS);
         boolean isOnSecond = cell.h(2).vms.isRunning(VM);
         mustEnd(cell, isOnSecond ? second : third, "");
@@ -240,6 +241,6 @@ final class InventoryAttacks {
         cell.copyDisk(VM);
         stop(cell);
         cell.loseFirstHost();
-        mustEnd(cell, cell.recovery.startCoordinator().ask(wish(cell, VM, true, ANY, ANY)), "catalog-behind");
+        mustEnd(cell, cell.recovery.startCoordinator().ask(VM, wish(cell, VmIntent.Goal.START, ANY)), "catalog-behind");
     }
 }

@@ -92,7 +92,7 @@ final class LatchAttacks {
         stage.cell.time.runUntil(endNs - 100 * SimCell.MILLI);
         host.vms.start(ANOTHER, 0, 3_000 * SimCell.MILLI);
         stage.run(800);
-        host.agent.offer(new LocalObservation.VmsListed(List.of(), true, false, 0));
+        host.agent.offer(new LocalObservation.VmsListed(List.of(), true, true, false, false, 0));
         stage.isolate(3, -1);
         stage.run(15_000);
         stage.must(!host.vms.isRunning(ANOTHER), "I3", "a start of the life that ended outlives it");

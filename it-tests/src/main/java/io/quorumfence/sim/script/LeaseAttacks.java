@@ -3,12 +3,12 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
-import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.sim.world.AgentInsight;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
 import java.util.List;
@@ -104,7 +104,7 @@ final class LeaseAttacks {
     /** Whether a round counts on h2's storages that began after its pause. */
     private static boolean hasRenewed(Stage stage) {
         AgentState suspect = Objects.requireNonNull(stage.h(2).agent.state());
-        return AgentFacts.storageRenewedNs(suspect).orElse(0)
+        return AgentInsight.storageRenewedNs(suspect).orElse(0)
                 >= stage.h(2).agent.awakeNs();
     }
 

@@ -9,7 +9,7 @@ import static io.quorumfence.sim.script.RecoveryStage.START_MS;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 import static io.quorumfence.sim.script.RecoveryStage.attack;
 
-import io.quorumfence.coordinator.core.recovery.VmRequest;
+import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.sim.schedule.Fault;
 import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimOwners;
@@ -118,11 +118,11 @@ final class LineageAttacks {
         cell.coordinator.kill();
         powerDown(cell, 1);
         boot(cell, 2, 3);
-        VmRequest.Wish wish = InventoryAttacks.wish(cell, VM, true, 2, ANY);
+        VmIntent.Wish wish = InventoryAttacks.wish(cell, VmIntent.Goal.START, 2);
         var coordinator = cell.recovery.startCoordinator();
-        mustEnd(cell, coordinator.ask(wish), "catalog-behind");
+        mustEnd(cell, coordinator.ask(VM, wish), "catalog-behind");
         boot(cell, 1);
-        mustEnd(cell, coordinator.ask(wish), "");
+        mustEnd(cell, coordinator.ask(VM, wish), "");
         mustRun(cell, 2, edited);
     }
 

@@ -20,6 +20,7 @@ import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -291,7 +292,7 @@ final class OperatorAttacks {
         stage.must(stage.await(15_000, () -> !stage.vmRunsOn(3)), "I3", "h3 is cut off and keeps its VM");
         stage.isolate(3, -1);
         stage.must(stage.await(15_000, () -> stage.leaseLives(3)), "I7", "h3 does not come back");
-        List<Alerts.Alert> told = Alerts.standing(
+        List<StatusMessage.Alert> told = Alerts.withSubjects(
                 Objects.requireNonNull(stage.h(3).agent.state()), stage.h(3).nowNs());
         boolean named = told.stream().anyMatch(alert -> alert.text().contains("(incarnation 2,"));
         stage.must(named, "QUARANTINE", "h3 waits because of its second life, and says " + told);

@@ -16,8 +16,7 @@ import static io.quorumfence.sim.script.RecoveryStage.START_MS;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 import static io.quorumfence.sim.script.RecoveryStage.attack;
 
-import io.quorumfence.coordinator.core.recovery.VmRequest;
-import io.quorumfence.model.HostId;
+import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.sim.schedule.Fault;
@@ -92,9 +91,9 @@ final class RestoreAttacks {
         cell.loseFirstHost();
         restore(cell, own);
         mustStayOff(cell);
-        VmRequest refused = start(cell, VM, ANY);
+        Request refused = start(cell, VM, ANY);
         mustEnd(cell, refused, DIFFER);
-        String said = refused.outcome().map(VmRequest.Outcome::detail).orElse("");
+        String said = refused.outcome().map(VmIntent.Result::detail).orElse("");
         cell.stage.must(
                 Stream.of(old.orElseThrow().disk().path(), latest.disk().path(), "qf vm define vm1 --force on h1")
                         .allMatch(said::contains),
@@ -126,8 +125,7 @@ final class RestoreAttacks {
         cell.domains(1).undefine(VM);
         cell.run(2 * START_MS);
         mustEnd(cell, start(cell, VM, 1), "definition-gone");
-        Optional<HostId> any = Optional.empty();
-        mustEnd(cell, cell.coordinator.ask(new VmRequest.Wish(VM, true, any, any, true)), "");
+        mustEnd(cell, cell.coordinator.ask(VM, new VmIntent.Wish(VmIntent.Goal.START, null, null, true)), "");
         cell.mustRunAs(Optional.of(latest), START_MS);
     }
 
@@ -190,10 +188,10 @@ final class RestoreAttacks {
         restore(cell, OwnFiles.GO_BACK);
         powerDown(cell, 1);
         boot(cell, 1);
-        mustEnd(cell, next.ask(InventoryAttacks.wish(cell, VM, true, 2, ANY)), "catalog-behind");
+        mustEnd(cell, next.ask(VM, InventoryAttacks.wish(cell, VmIntent.Goal.START, 2)), "catalog-behind");
         cell.recovery.choose(cell.h(1), VM, Optional.of(latest));
         cell.run(2 * START_MS);
-        mustEnd(cell, next.ask(InventoryAttacks.wish(cell, VM, true, 2, ANY)), "");
+        mustEnd(cell, next.ask(VM, InventoryAttacks.wish(cell, VmIntent.Goal.START, 2)), "");
         mustRun(cell, 2, latest);
     }
 

@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.core.recovery.MoveEdits;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings.ReturnVms;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
+import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.sim.world.SimCell;
@@ -147,7 +148,8 @@ final class ReturnAttacks {
     private void ownerAssigns() {
         SimHost chosen = third(drain(cell.h(1)));
         Catalog catalog = coordinator.planner().catalog();
-        coordinator.edit(MoveEdits.assign(catalog, catalog.vm(VM).orElseThrow(), chosen.id));
+        coordinator.edit(MoveEdits.assign(
+                catalog, List.of(Outlooks.migrating(catalog.vm(VM).orElseThrow(), chosen.id))));
         mustReach(chosen);
         coordinator.resume(cell.h(1), true);
         mustStayOn(chosen);

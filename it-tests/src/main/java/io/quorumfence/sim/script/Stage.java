@@ -16,13 +16,16 @@ import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.sim.schedule.Schedule;
+import io.quorumfence.sim.world.AgentInsight;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.Violation;
+import io.quorumfence.wire.api.StatusMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -194,13 +197,16 @@ public final class Stage {
 
     boolean leaseLives(int number) {
         AgentState state = h(number).agent.state();
-        return state != null && AgentFacts.leaseLives(state, h(number).nowNs());
+        return state != null && AgentInsight.leaseLives(state, h(number).nowNs());
     }
 
     /** Stage of one host's work on another; empty when it does none. */
     String workOn(int suspect, int by) {
         AgentState state = h(by).agent.state();
-        return state == null ? "" : AgentFacts.workStage(state, h(suspect).id);
+        StatusMessage.Work work = state == null
+                ? null
+                : AgentInsight.peer(state, h(suspect).id, h(by).nowNs()).work();
+        return work == null ? "" : work.stage().toUpperCase(Locale.ROOT);
     }
 
     boolean isSuspectedBy(int suspect, int by) {

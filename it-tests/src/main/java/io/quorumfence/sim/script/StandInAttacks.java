@@ -12,6 +12,7 @@ import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.sim.schedule.Fault;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -80,8 +81,8 @@ final class StandInAttacks {
 
     static List<String> alerts(Stage stage, int number) {
         SimHost host = stage.h(number);
-        return Alerts.standing(Objects.requireNonNull(host.agent.state()), host.nowNs()).stream()
-                .map(Alerts.Alert::code)
+        return Alerts.withSubjects(Objects.requireNonNull(host.agent.state()), host.nowNs()).stream()
+                .map(StatusMessage.Alert::code)
                 .toList();
     }
 

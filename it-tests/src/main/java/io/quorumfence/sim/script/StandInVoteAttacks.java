@@ -8,6 +8,7 @@ import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Schedules in which a stand-in gives the opinion and the promise that a failover needs (rule 21). */
 final class StandInVoteAttacks {
@@ -73,7 +74,10 @@ final class StandInVoteAttacks {
         cell.run(15_000);
         StoppedAgentAttacks.mustAlert(cell, 5, "its VMs are still recovered");
         SimHost h5 = cell.h(5);
-        long voting = StatusReport.message(Objects.requireNonNull(h5.agent.state()), null, h5.nowNs()).hosts().stream()
+        long voting = StatusReport.message(
+                        Objects.requireNonNull(h5.agent.state()), null, UnaryOperator.identity(), null, h5.nowNs())
+                .hosts()
+                .stream()
                 .filter(host -> host instanceof StatusMessage.Peer peer && Boolean.TRUE.equals(peer.standInVotes()))
                 .count();
         cell.stage.must(voting == 3, "ALERT", "the status of h5 shows " + voting + " stand-ins that vote");

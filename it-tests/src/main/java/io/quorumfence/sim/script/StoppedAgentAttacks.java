@@ -30,7 +30,7 @@ final class StoppedAgentAttacks {
 
     static void mustAlert(InstalledCell cell, int number, String part) {
         SimHost host = cell.h(number);
-        String said = Alerts.standing(Objects.requireNonNull(host.agent.state()), host.nowNs())
+        String said = Alerts.withSubjects(Objects.requireNonNull(host.agent.state()), host.nowNs())
                 .toString();
         cell.stage.must(said.contains(part), "ALERT", "h" + number + " tells of " + said);
     }

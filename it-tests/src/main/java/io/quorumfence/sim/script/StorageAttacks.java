@@ -75,7 +75,23 @@ final class StorageAttacks {
                         new StorageCare(
                                 Optional.empty(), Optional.of(LOST), maintenance, List.of(SimDisks.home(spec.id())))))
                 .toList();
-        return config.on(specs);
+        return new CellConfig(
+                config.cell(),
+                config.host(),
+                config.members(),
+                config.planes(),
+                specs,
+                config.deadlines(),
+                config.rhoPpm(),
+                config.flight(),
+                config.action(),
+                config.watchdog(),
+                config.stormLimit(),
+                config.stormWindow(),
+                config.rejoin(),
+                config.reaction(),
+                config.hook(),
+                config.ladder());
     }
 
     private static Absence said(Stage stage) {

@@ -110,7 +110,7 @@ final class StorageChangePlay {
     boolean isAlerted(int number) {
         AgentState state = stage.h(number).agent.state();
         return state != null
-                && Alerts.standing(state, stage.h(number).nowNs()).stream()
+                && Alerts.withSubjects(state, stage.h(number).nowNs()).stream()
                         .anyMatch(alert -> alert.code().equals(AlertCode.STORAGES_CHANGED.code()));
     }
 

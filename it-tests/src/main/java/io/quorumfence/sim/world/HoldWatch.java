@@ -1,6 +1,5 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
@@ -39,7 +38,7 @@ final class HoldWatch {
             SimHost host = cell.host(claim.suspect());
             AgentState state = host.agent.state();
             if (state != null && claim.incarnation().equals(host.tmpfs.life)) {
-                OptionalLong renewed = AgentFacts.storageRenewedNs(state);
+                OptionalLong renewed = AgentInsight.storageRenewedNs(state);
                 if (renewed.isPresent() && host.clock.trueAt(renewed.getAsLong()) > sinceNs) {
                     cell.oracle.broken(
                             "HOLD", host.id + " renewed by storage while token " + token + " stands in its mailbox");

@@ -1,7 +1,6 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.core.AgentCore;
-import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.core.BootFacts;
 import io.quorumfence.model.command.Command;
@@ -233,7 +232,7 @@ public final class SimAgent {
     /** Timers only wake: while nothing is near, a slow one tells the core as much as a quick one. */
     private long tickNs() {
         AgentState now = state;
-        boolean quiet = now != null && !paused && AgentFacts.isQuiet(now, host.nowNs());
+        boolean quiet = now != null && !paused && AgentInsight.isQuiet(now, host.nowNs());
         return quiet ? Math.max(host.cell.tickNs, host.cell.quietTickNs) : host.cell.tickNs;
     }
 

@@ -1,8 +1,10 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.core.StatusReport;
 import io.quorumfence.coordinator.agents.AgentLimits;
+import io.quorumfence.coordinator.agents.KnownParts;
 import io.quorumfence.coordinator.agents.StatusReader;
 import io.quorumfence.coordinator.agents.UnreadableAnswer;
 import io.quorumfence.coordinator.core.AgentReport;
@@ -28,6 +30,7 @@ import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
+import io.quorumfence.wire.api.RecordMessage;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.HashMap;
 import java.util.List;
@@ -287,7 +290,12 @@ public final class SimCoordinator {
         cell.network.call(place, host.index, () -> {
             AgentState agent = host.agent.state();
             if (agent != null && host.agent.isResponsive()) {
-                StatusMessage status = StatusReport.message(agent, null, cell.disks.of(host)::withAlerts, host.nowNs())
+                StatusMessage status = StatusReport.message(
+                                agent,
+                                null,
+                                cell.disks.of(host)::withAlerts,
+                                AgentFacts.known(agent).map(RecordMessage::of).orElse(null),
+                                host.nowNs())
                         .withRedundancy(redundancy.apply(host));
                 cell.network.answer(host.index, place, () -> end.accept(read(host, status, startedNs)));
             }
@@ -298,7 +306,8 @@ public final class SimCoordinator {
 
     private AgentReport read(SimHost host, StatusMessage status, long startedNs) {
         try {
-            return new AgentReport.Answered(StatusReader.read(status, id, host.id), startedNs, nowNs());
+            return new AgentReport.Answered(
+                    StatusReader.read(status, id, host.id, KnownParts.Lists.NONE), startedNs, nowNs());
         } catch (UnreadableAnswer e) {
             throw new IllegalStateException("the coordinator cannot read its agent's status: " + e.getMessage(), e);
         }

@@ -8,12 +8,14 @@ import io.quorumfence.agent.vmdisk.core.DiskCore;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.DiskSettings;
 import io.quorumfence.agent.vmdisk.core.DiskSight;
+import io.quorumfence.agent.vmdisk.core.MemorySight;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -60,7 +62,8 @@ final class SimDiskWatch {
             core.take(new DiskInput.Listed(disks.listed(), host.nowNs()), host.nowNs());
             core.take(disks.writes(), host.nowNs());
         }
-        for (DiskCommand command : core.tick(new DiskSight(facts(), cell.disks.mayRestartOn), host.nowNs())) {
+        for (DiskCommand command :
+                core.tick(new DiskSight(facts(), cell.disks.mayRestartOn, vm -> false, Long.MAX_VALUE), host.nowNs())) {
             host.agent.run(process, () -> carryOut(command));
         }
         later(DiskCore.TICK.toNanos(), this::tick);
@@ -162,6 +165,6 @@ final class SimDiskWatch {
 
     private DiskCalls.Answer answer(DiskCalls.Question question) {
         long availableMiB = disks.quirks.contains(SimGuestDisks.Quirk.NO_MEMORY) ? 0 : 1_000;
-        return core.answer(question, facts(), availableMiB, host.nowNs());
+        return core.answer(question, facts(), new MemorySight(availableMiB, null, Map.of(), name -> 0), host.nowNs());
     }
 }

@@ -57,7 +57,10 @@ final class SimHypervisor {
     }
 
     private void serveScans() {
-        process.serve(HostCommand.ListVms.class, (any, end) -> whenAnswering(() -> end.with(scans.list())));
+        process.serve(HostCommand.ListVms.class, (any, end) -> {
+            process.hasScanned = true;
+            whenAnswering(() -> end.with(scans.list()));
+        });
         process.answer(HostCommand.Describe.class, scans::describe);
         process.run(HostCommand.Probe.class, any -> {});
         process.answer(HostCommand.Assess.class, it -> assess(it.vms()));

@@ -166,7 +166,7 @@ public final class SimLane {
         queue.clear(); // what it had not begun dies with it
         int mine = host.agent.process();
         host.note("lane " + storage.id + " dies");
-        host.agent.offer(new StorageObservation.LaneShut(storage.id, "its process died"));
+        host.agent.offer(new StorageObservation.LaneShut(storage.id, "its process died", false));
         host.after(50 * SimCell.MILLI, () -> {
             if (mine == host.agent.process()) {
                 asked = true;
@@ -191,8 +191,8 @@ public final class SimLane {
             return;
         }
         if (op != null) {
-            host.agent.offer(
-                    new StorageObservation.LaneShut(storage.id, "the predecessor's operation has not ended yet"));
+            host.agent.offer(new StorageObservation.LaneShut(
+                    storage.id, "the predecessor's operation has not ended yet", false));
             return;
         }
         asked = false;
@@ -211,7 +211,7 @@ public final class SimLane {
             host.cell.recovery.marks.opens(host, storage);
         }
         host.agent.offer(
-                new StorageObservation.LaneOpened(storage.id, Layout.standard().ballotRoom()));
+                new StorageObservation.LaneOpened(storage.id, Layout.standard().ballotRoom(), Optional.empty()));
     }
 
     /** A host that boots has nothing there to miss: it looks whether others did, before and after it has watched. */

@@ -9,7 +9,6 @@ import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
-import io.quorumfence.coordinator.core.recovery.VmRequest;
 import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.coordinator.core.shutdown.CellShutdownCalls;
 import io.quorumfence.model.HostId;
@@ -57,7 +56,16 @@ public final class SimPlanner {
         this.recovery = recovery;
         gate = new SimCoordinator(cell, place, 120_000, 0);
         gate.serve(this::stepSoon);
-        RecoverySettings settings = RecoverySettings.standard(recovery.mode).with(recovery.moves);
+        RecoverySettings base = RecoverySettings.standard(recovery.mode);
+        RecoverySettings settings = new RecoverySettings(
+                base.mode(),
+                base.reserveMemoryMiB(),
+                base.memoryCommitPercent(),
+                base.slowStorage(),
+                base.migrationTransport(),
+                base.migrationPlane(),
+                base.migrationUnsafe(),
+                recovery.moves);
         planner = new Planner(cell.host(0).config.cell(), settings, process, false);
         cell.time.after(cell.upTo(TICK_NS), this::tick);
     }
@@ -84,13 +92,6 @@ public final class SimPlanner {
     /** For reading only. */
     public Planner planner() {
         return planner;
-    }
-
-    /** As {@code qf vm start}, or {@code qf vm migrate} for a stopped VM. */
-    public VmRequest ask(VmRequest.Wish wish) {
-        VmRequest request = planner.requests().ask(wish, gate.nowNs());
-        watch(planner.intents().latest(wish.vm(), gate.nowNs()).orElseThrow());
-        return request;
     }
 
     /** What the API does for {@code qf vm start}, {@code shutdown}, {@code stop} and {@code migrate}. */
@@ -251,7 +252,12 @@ public final class SimPlanner {
                         now.availableMiB(),
                         now.missing(),
                         now.migrations(),
-                        new RecoveryCalls.Survey(survey.findings(), survey.shutOff(), survey.vitals())));
+                        new RecoveryCalls.Survey(
+                                survey.findings(), survey.shutOff(), survey.vitals(), null, null, null, null)),
+                null,
+                null,
+                null,
+                null);
     }
 
     private void stepSoon() {

@@ -2,6 +2,7 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.coordinator.api.RecoveryViews;
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.reboot.HostReboot;
@@ -79,7 +80,8 @@ public final class SimReboot {
     public RebootSight sight() {
         Planner planner = coordinator.planner();
         CellView view = coordinator.view();
-        CellPicture picture = conditions.next(view, Optional.of(planner), Risks.NONE);
+        CellPicture picture =
+                conditions.next(view, Optional.of(planner), Risks.NONE, new CoordinatorCensus(List.of()), List.of());
         return new RebootSight(
                 picture.status(),
                 List.copyOf(picture.vms().values()),

@@ -217,7 +217,7 @@ public final class SimRecovery {
 
     /** Until the host's agent restarts. */
     public void keepTombstones(SimHost host, int count) {
-        agent(host).present().orElseThrow().core.catalog().keepTombstones(count);
+        Fields.set(agent(host).present().orElseThrow().core.catalog(), "tombstones", count);
     }
 
     /** Of the host's running agent, for reading only. */
@@ -254,10 +254,7 @@ public final class SimRecovery {
         intents.look();
         follow();
         history.look(host -> !host.vms.libvirtHangs
-                && agent(host)
-                        .awake()
-                        .filter(process -> process.steps.isWatching())
-                        .isPresent());
+                && agent(host).awake().filter(process -> process.hasScanned).isPresent());
         cell.time.after(TICK_NS, this::tick);
     }
 

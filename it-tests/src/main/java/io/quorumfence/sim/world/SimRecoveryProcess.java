@@ -38,6 +38,9 @@ final class SimRecoveryProcess {
     final RecoveryCore core;
 
     final HostRecovery steps;
+    /** Whether it has begun to scan the hypervisor. */
+    boolean hasScanned;
+
     final SimHypervisor hypervisor;
     final SimFeeds feeds;
     private final Map<Class<?>, Consumer<Call<?>>> adapters = new IdentityHashMap<>();

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.notify.CellReport;
@@ -96,7 +97,7 @@ public final class SimReports {
                         ? !event.kind().equals("claim")
                         : event.vm().equals(vm.toString()))
                 .toList();
-        return VmStories.of(vm, picture, coordinator.planner().catalog().vm(vm), events, "").stream()
+        return VmStories.of(vm, picture, coordinator.planner().catalog().vm(vm), Optional.empty(), events, "").stream()
                 .flatMap(story -> story.steps().stream())
                 .map(VmStory.Step::text)
                 .toList();
@@ -105,7 +106,11 @@ public final class SimReports {
     private CellPicture look() {
         Planner planner = coordinator.planner();
         CellPicture now = conditions.next(
-                coordinator.view(), Optional.of(planner), Risks.of(planner.survives(), planner.outlooks()));
+                coordinator.view(),
+                Optional.of(planner),
+                Risks.of(planner.survives(), planner.outlooks()),
+                new CoordinatorCensus(List.of()),
+                List.of());
         changes.next(now, conditions.changes()).forEach(event -> history.add(0, stored(event)));
         conditions.recall(history.stream()
                 .filter(event -> CellConditions.RECALLED.contains(event.kind()))

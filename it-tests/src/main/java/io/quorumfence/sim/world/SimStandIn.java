@@ -14,6 +14,7 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.wire.DatagramCodec;
+import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StandInCodec;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One host's stand-in: the production core in C, the production codecs, and the files and ticks around them. */
 public final class SimStandIn {
-    private static final MacKeys KEYS = MacKeys.ofHex("5a".repeat(32));
+    private static final MacKeys KEYS = MacKeys.of(MacKey.ofHex("5a".repeat(32)));
     private static final long TICK_NS = StandInCore.TICK_MS * SimCell.MILLI;
     private static final byte[] NOTHING = {};
 

@@ -160,11 +160,11 @@ class ExampleSitesTest {
 
     /** Both files, after their programs have read them. */
     private static String generated(String line, CellKeys keys) throws IOException {
-        CellFile file = CellFile.parse("cell.yaml", """
+        CellFile file = CellFile.parse("cell.yaml", new CellText("""
                 cell: c1
                 storages: [/dev/q]
                 hosts: [{host: kvm1, address: 127.0.0.1}, {host: kvm2, address: 127.0.0.2}]
-                """ + line);
+                """ + line, "", "cell.yaml"));
         coordinator(file, keys);
         GeneratedFiles files = new GeneratedFiles(file);
         return files.coordinator() + files.agent(file.host("kvm1"), List.of());

@@ -3,6 +3,8 @@ package io.quorumfence.agent.vmdisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.core.DiskFacts;
+import io.quorumfence.agent.host.HostVms;
+import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.vmdisk.core.DiskSettings;
 import io.quorumfence.agent.vmdisk.core.DiskSight;
 import io.quorumfence.config.Profile;
@@ -11,6 +13,7 @@ import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimCell;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,10 +46,18 @@ class DiskWatchJobTest {
             } else if (!repair.isDone()) {
                 throw new IllegalStateException(ERROR);
             }
-            return new DiskSight(facts, (vm, host) -> true);
+            return new DiskSight(facts, (vm, host) -> true, vm -> false, Long.MAX_VALUE);
         };
-        DiskSettings settings = new DiskSettings(cell.host(0).config, Optional.empty());
-        DiskWatch.Spec spec = new DiskWatch.Spec(settings, "test:///default", Path.of("/bin/false"), nowNs::get, sight);
+        DiskSettings settings = new DiskSettings(cell.host(0).config, Optional.empty(), false);
+        DiskWatch.Spec spec = new DiskWatch.Spec(
+                settings,
+                "test:///default",
+                Path.of("/bin/false"),
+                nowNs::get,
+                sight,
+                new Disks(),
+                new HostVms("test:///default"),
+                Map::of);
         try (DiskWatch watch = new DiskWatch(spec, new DiskWatch.Outlets(alerts -> {}, command -> {}))) {
             watch.start();
             assertThat(watch.overdue()).isEmpty();

@@ -24,6 +24,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -81,7 +82,7 @@ class CloudStackChecksTest {
     }
 
     private Command.Output check() throws IOException {
-        try (Coordinator coordinator = Coordinator.start(config())) {
+        try (Coordinator coordinator = Coordinator.start(config(), Optional.empty())) {
             return qf(coordinator, "cloudstack");
         }
     }
@@ -121,7 +122,7 @@ class CloudStackChecksTest {
             return server.api.addPool(
                     "Linstor", "http://127.0.0.2:" + controller.getAddress().getPort());
         });
-        try (Coordinator coordinator = Coordinator.start(config())) {
+        try (Coordinator coordinator = Coordinator.start(config(), Optional.empty())) {
             assertThat(qf(coordinator, "cloudstack").out())
                     .contains("if h1 fails, CloudStack has room")
                     .doesNotContain("LINSTOR");
@@ -169,7 +170,7 @@ class CloudStackChecksTest {
                     .toList();
         });
         String setting = "cluster.memory.allocated.capacity.disablethreshold";
-        try (Coordinator coordinator = Coordinator.start(config())) {
+        try (Coordinator coordinator = Coordinator.start(config(), Optional.empty())) {
             assertThat(qf(coordinator, "cloudstack").out())
                     .contains("WARN  if h1 fails, 2 of its 4 HA VMs would stay down", setting + " (0.85)")
                     .doesNotContain("if h2 fails");

@@ -16,6 +16,7 @@ import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.sim.world.Fields;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimCellTest;
 import io.quorumfence.sim.world.SimHost;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -67,7 +69,7 @@ class ReplayTest {
             journal.reached(step.next(), nowNs, 0);
             decided.computeIfAbsent(host.id.value(), id -> new ArrayList<>()).addAll(step.events());
             // The simulated cell is quicker than any disk; a production agent is not.
-            while (journal.backlog() > backlogMax) {
+            while (Fields.get(journal, "queued", AtomicInteger.class).get() > backlogMax) {
                 Thread.onSpinWait();
             }
         }

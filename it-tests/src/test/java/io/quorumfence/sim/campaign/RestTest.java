@@ -12,6 +12,7 @@ import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimStorage;
 import io.quorumfence.sim.world.Violation;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +61,7 @@ class RestTest {
                 real.membership(),
                 real.epoch(),
                 isArmed ? real.terms() : real.terms().withArmed(false),
-                isComplete ? real.vms() : VmList.UNKNOWN);
+                isComplete ? real.vms() : VmList.UNKNOWN,
+                Optional.empty());
     }
 }

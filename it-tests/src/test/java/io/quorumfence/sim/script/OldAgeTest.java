@@ -10,6 +10,7 @@ import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.GateObservation;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.StartGate;
@@ -232,25 +233,25 @@ class OldAgeTest {
         CellView view = CellView.of(gate.cell(cell).orElseThrow(), gate.policy(), nowNs);
         planner.step(CellFacts.of(view), id -> Optional.empty(), nowNs);
         conditions.changes();
-        return conditions.next(view, Optional.of(planner), Risks.NONE);
+        return conditions.next(view, Optional.of(planner), Risks.NONE, new CoordinatorCensus(List.of()), List.of());
     }
 
     private void pollStatus(Agent agent) {
         List<OwnVms.OwnVm> own = agent.running.stream()
-                .map(vm -> new OwnVms.OwnVm(vm, name(vm), 1, "running"))
+                .map(vm -> new OwnVms.OwnVm(vm, name(vm), 1, "running", "", false))
                 .toList();
-        AgentStatus status = with(Objects.requireNonNull(statuses.get(agent.id)), new OwnVms(own, true));
+        AgentStatus status = with(Objects.requireNonNull(statuses.get(agent.id)), new OwnVms(own, true, null));
         var seen = new GateObservation.StatusSeen(cell, agent.id, new AgentReport.Answered(status, nowNs, nowNs));
         gate = StartGate.step(gate, seen, nowNs).next();
     }
 
     private void pollCatalog(Agent agent) {
-        var survey = new RecoveryCalls.Survey(List.of(), List.of());
+        var survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null);
         var capacity = new RecoveryCalls.Capacity("", 1 << 20, 1 << 20, List.of(), List.of(), survey);
         do {
             Catalog.Page page = agent.core.catalog().entries().page(polled.getOrDefault(agent.id, 0L));
             var feed = new RecoveryCalls.Feed(new RecoveryCalls.Cursor("one", page.next()), page.changes());
-            planner.reported(agent.id, new RecoveryCalls.Report(feed, capacity), nowNs);
+            planner.reported(agent.id, new RecoveryCalls.Report(feed, capacity, null, null, null, null), nowNs);
             polled.put(agent.id, page.next());
         } while (polled.getOrDefault(agent.id, 0L) < 0);
     }

@@ -53,7 +53,8 @@ public class SimCellTest {
             members.add(new Member(
                     new HostId("h" + i),
                     Map.of(),
-                    Optional.of(new SshTarget(List.of("10.77.3." + i), 22, "root", "ssh-ed25519 none"))));
+                    Optional.of(new SshTarget(List.of("10.77.3." + i), 22, "root", "ssh-ed25519 none")),
+                    false));
         }
         List<StorageSpec> specs = new ArrayList<>();
         for (int i = 1; i <= storages; i++) {
@@ -229,7 +230,10 @@ public class SimCellTest {
         cell.host(H1).agent.stop();
         cell.run(60_000);
         assertThat(claimOnH1().orElseThrow().isOpen()).isTrue();
-        assertThat(AgentFacts.outlook(cell.agent(H2), H1)).contains("no-watchdog");
+        assertThat(String.valueOf(
+                        AgentInsight.peer(cell.agent(H2), H1, cell.host(1).nowNs())
+                                .timeRung()))
+                .contains("no-watchdog");
     }
 
     @Test

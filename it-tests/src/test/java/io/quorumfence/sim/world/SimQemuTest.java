@@ -32,7 +32,7 @@ class SimQemuTest {
     private static final long GIB = 1_024;
     private static final double GIGABIT = 112;
     private static final Migrate DRAIN =
-            new Migrate(new VmId(new UUID(1, 1)), new HostId("h2"), Transport.TLS, "", false);
+            new Migrate(new VmId(new UUID(1, 1)), new HostId("h2"), Transport.TLS, "", false, null);
 
     private record Run(boolean isComplete, int throttlePercent, int harshSeconds) {}
 

@@ -79,7 +79,7 @@ class StandInCoreTest {
 
     private byte[] briefWith(Terms terms, Promise... barred) {
         StandInBrief content = new StandInBrief(
-                LIFE, 1, 4, CELL.hosts(), Set.of(), terms, terms.selfNs(), 3, 0, true, List.of(barred));
+                LIFE, 1, 4, CELL.hosts(), Set.of(), terms, terms.selfNs(), 3, 0, true, List.of(barred), false);
         return new StandInCodec(CELL, keys, 1, address -> new byte[0]).encode(content);
     }
 
@@ -133,7 +133,7 @@ class StandInCoreTest {
     void itAnswersUnderEachAcceptedKeyAndNoOther() {
         Ack expected = new Ack(SELF, PEER, 3, -1, Ack.Kind.ACKNOWLEDGED, NOW_NS, 0, 0, 1);
         for (String key : List.of(WRITING, ACCEPTED, "00".repeat(32))) {
-            byte[] asked = new DatagramCodec(MacKeys.ofHex(key), CELL.cell()).encode(request(-1));
+            byte[] asked = new DatagramCodec(MacKeys.of(MacKey.ofHex(key)), CELL.cell()).encode(request(-1));
             assertThat(core.step(ALONE, 0, asked).answer())
                     .isEqualTo(key.startsWith("00") ? new byte[0] : codec.encode(expected));
         }

@@ -165,11 +165,7 @@ public sealed interface LocalCommand extends Command {
     record StoreMemory(long op, SelfFenceMemory memory) implements LocalCommand {}
 
     /** Tell people; answered by AlertDelivered once it is settled. Nothing waits for it. */
-    record DeliverAlert(String code, String text, boolean raised, AlertSubject subject) implements LocalCommand {
-        public DeliverAlert(String code, String text, boolean raised) {
-            this(code, text, raised, AlertSubject.CELL);
-        }
-    }
+    record DeliverAlert(String code, String text, boolean raised, AlertSubject subject) implements LocalCommand {}
 
     /** List now; answered by VmsListed with the same question. */
     record ListVms(long question) implements LocalCommand {}

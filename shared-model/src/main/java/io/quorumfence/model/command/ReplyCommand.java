@@ -21,11 +21,7 @@ public sealed interface ReplyCommand extends Command {
     }
 
     /** @param distrustsDevice the suspect's fence device has reported a running host as off to this host */
-    record ReplyOpinion(ReplyId reply, Opinion opinion, boolean distrustsDevice) implements ReplyCommand {
-        public ReplyOpinion(ReplyId reply, Opinion opinion) {
-            this(reply, opinion, false);
-        }
-    }
+    record ReplyOpinion(ReplyId reply, Opinion opinion, boolean distrustsDevice) implements ReplyCommand {}
 
     /** This agent no longer distrusts the host's fence devices. */
     record ReplyDeviceTrust(ReplyId reply, HostId host, boolean wasDistrusted) implements ReplyCommand {}

@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
  * known; whoever shows the text puts the names in. Never blocks; any thread.
  */
 public interface VmNames {
-    VmNames NONE = vm -> Optional.empty();
 
     /** A UUID that stands alone, and not as part of a path or a request id. */
     Pattern UUID = Pattern.compile("(?<![\\w/.:=-])" + VmId.FORM + "(?![\\w/-]|\\.\\w)");

@@ -22,12 +22,7 @@ public sealed interface LocalObservation extends Observation {
     record Leaving() implements LocalObservation {}
 
     /** The host is being shut down: this life has no successor in this boot, unless somebody begins one. */
-    record GoingDown(Optional<Long> cellOrder) implements LocalObservation {
-        /** Not as a part of a shutdown of the cell. */
-        public GoingDown() {
-            this(Optional.empty());
-        }
-    }
+    record GoingDown(Optional<Long> cellOrder) implements LocalObservation {}
 
     /**
      * The VMs on this host, libvirt's word and the process table's together.
@@ -43,11 +38,6 @@ public sealed interface LocalObservation extends Observation {
             implements LocalObservation {
         public VmsListed {
             vms = List.copyOf(vms);
-        }
-
-        /** Where nobody can tell the sources apart, nor whether what is under way has a name. */
-        public VmsListed(List<VmSeen> vms, boolean complete, boolean inFlight, long question) {
-            this(vms, complete, complete, inFlight, inFlight, question);
         }
     }
 
@@ -177,15 +167,7 @@ public sealed interface LocalObservation extends Observation {
      * @param lateNs how long after that timeout the device may reset the host; empty in older journals
      */
     record KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs, boolean leads, Optional<Long> lateNs)
-            implements LocalObservation {
-        public KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs, boolean leads) {
-            this(feeding, latchedCounter, watchdogNs, leads, Optional.empty());
-        }
-
-        public KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs) {
-            this(feeding, latchedCounter, watchdogNs, false);
-        }
-    }
+            implements LocalObservation {}
 
     /** From an operator's command, or from a peer that has had it. */
     record SwitchHeard(CellSwitch order) implements LocalObservation {}

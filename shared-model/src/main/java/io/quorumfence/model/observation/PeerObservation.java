@@ -27,11 +27,7 @@ public sealed interface PeerObservation extends Observation {
      * @param work names the fence work that asked
      * @param distrustsDevice the suspect's fence device has reported a running host as off to that peer
      */
-    record OpinionGiven(HostId peer, long work, Opinion opinion, boolean distrustsDevice) implements PeerObservation {
-        public OpinionGiven(HostId peer, long work, Opinion opinion) {
-            this(peer, work, opinion, false);
-        }
-    }
+    record OpinionGiven(HostId peer, long work, Opinion opinion, boolean distrustsDevice) implements PeerObservation {}
 
     /** The answer to a promise call; its arrival time is the step's {@code nowNs}. */
     record PromiseGiven(HostId peer, long work, PromiseAnswer answer) implements PeerObservation {}

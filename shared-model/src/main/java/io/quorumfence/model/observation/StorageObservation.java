@@ -24,23 +24,14 @@ public sealed interface StorageObservation extends Observation {
      * @param ballotRoom bytes that a ballot block of this storage holds; a migration raises it
      * @param beatVms how many VMs a beat there lists; empty in the journals of the first release
      */
-    record LaneOpened(StorageId storage, int ballotRoom, Optional<Integer> beatVms) implements StorageObservation {
-        public LaneOpened(StorageId storage, int ballotRoom) {
-            this(storage, ballotRoom, Optional.empty());
-        }
-    }
+    record LaneOpened(StorageId storage, int ballotRoom, Optional<Integer> beatVms) implements StorageObservation {}
 
     /**
      * The lane cannot work: a predecessor holds it, or its process died. The shell tries again by itself.
      *
      * @param forGood not before this process ends; the storage has answered, and is not what it was
      */
-    record LaneShut(StorageId storage, String detail, boolean forGood) implements StorageObservation {
-        /** One that is tried again. */
-        public LaneShut(StorageId storage, String detail) {
-            this(storage, detail, false);
-        }
-    }
+    record LaneShut(StorageId storage, String detail, boolean forGood) implements StorageObservation {}
 
     /** Own beat written, own mailbox row read after it, then all beats. */
     record BeatRoundDone(

@@ -1,10 +1,8 @@
 package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.recovery.Requirement.BalloonSize;
-import java.util.List;
-import java.util.stream.Stream;
 
-/** Reads and sets a VM's {@link BalloonSize}. A VM whose balloon cannot be relied on has none. Pure. */
+/** Reads a VM's {@link BalloonSize}. A VM whose balloon cannot be relied on has none. Pure. */
 public final class Balloon {
     private Balloon() {}
 
@@ -28,18 +26,6 @@ public final class Balloon {
 
     public static Part part(long sizeMiB, boolean holdsAtBoot) {
         return new BalloonSize(sizeMiB, holdsAtBoot).asPart();
-    }
-
-    /** The next edit of the entry, with a balloon of this size that also holds at a boot. */
-    public static VmEntry set(VmEntry entry, long sizeMiB) {
-        Machine known = entry.machine();
-        Machine machine = known != null
-                ? without(known)
-                : new Machine(entry.home(), "", List.of(), false, false, null, false, List.of());
-        return entry.described(
-                entry.profile(),
-                machine.madeOf(Stream.concat(machine.parts().stream(), Stream.of(part(sizeMiB, true)))
-                        .toList()));
     }
 
     /** For comparisons in which the balloon's size does not count. */

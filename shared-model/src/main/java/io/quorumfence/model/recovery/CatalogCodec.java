@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogCodec {
     static final String PAUSED = "it came back paused, as it was before the failure, and its guest has not booted";
     static final String CPU = "cpu-features ";
-    static final long IN_BACKUP = -1;
-    static final long DELETED = -2;
-    static final long WHILE_EMPTY = -3;
+    private static final long IN_BACKUP = -1;
+    private static final long DELETED = -2;
+    private static final long WHILE_EMPTY = -3;
 
     private static final String BALLOON = "balloon";
     private static final String BALLOON_AFTER_BOOT = "balloon after-boot";

@@ -29,10 +29,6 @@ public record Machine(
         UnknownFields unknown) {
     /** An image that the VM no longer uses, as long as nobody modifies it. */
     public record Leftover(String path, long modifiedNs) {
-        public static final long IN_BACKUP = CatalogCodec.IN_BACKUP;
-        public static final long DELETED = CatalogCodec.DELETED;
-        public static final long WHILE_EMPTY = CatalogCodec.WHILE_EMPTY;
-
         /** Why a leftover has no time. */
         public enum Kind {
             /** A backup job writes the file, so it may be modified at any time. */

@@ -43,10 +43,6 @@ public record Port(Kind kind, String address, int number) implements Requirement
         return CatalogCodec.requirement(need, List.of()) instanceof Port port && port.kind != Kind.AUTOMATIC;
     }
 
-    public static boolean isPort(Part part) {
-        return part.requirement() instanceof Port;
-    }
-
     @Override
     public Part asPart() {
         return CatalogCodec.part(this);

@@ -80,27 +80,6 @@ public final class RecoveryCalls {
             StopCalls.@Nullable Progress stops,
             IntentBook.@Nullable Shared intents,
             @Nullable List<OverdueJob> overdue) {
-        public Report(
-                Feed feed,
-                Capacity capacity,
-                @Nullable List<String> capabilities,
-                StopCalls.@Nullable Progress stops,
-                IntentBook.@Nullable Shared intents) {
-            this(feed, capacity, capabilities, stops, intents, null);
-        }
-
-        public Report(
-                Feed feed, Capacity capacity, @Nullable List<String> capabilities, StopCalls.@Nullable Progress stops) {
-            this(feed, capacity, capabilities, stops, null);
-        }
-
-        public Report(Feed feed, Capacity capacity, @Nullable List<String> capabilities) {
-            this(feed, capacity, capabilities, null);
-        }
-
-        public Report(Feed feed, Capacity capacity) {
-            this(feed, capacity, null);
-        }
 
         /** The only place that tells the releases without announcements apart, by the newest field that each sends. */
         public Set<Capability> supported() {
@@ -197,35 +176,12 @@ public final class RecoveryCalls {
             this(findings, shutOff, vitals, direct, obstacles, shutdown, migration, null);
         }
 
-        public Survey(
-                List<Finding> findings,
-                List<String> shutOff,
-                @Nullable Vitals vitals,
-                @Nullable Boolean direct,
-                @Nullable List<Obstacle> obstacles,
-                @Nullable Shutdown shutdown) {
-            this(findings, shutOff, vitals, direct, obstacles, shutdown, null);
-        }
-
-        public Survey(
-                List<Finding> findings,
-                List<String> shutOff,
-                @Nullable Vitals vitals,
-                @Nullable Boolean direct,
-                @Nullable List<Obstacle> obstacles) {
-            this(findings, shutOff, vitals, direct, obstacles, null);
-        }
-
         public Survey(List<Finding> findings, List<String> shutOff, @Nullable Vitals vitals, @Nullable Boolean direct) {
-            this(findings, shutOff, vitals, direct, null);
-        }
-
-        public Survey(List<Finding> findings, List<String> shutOff, @Nullable Vitals vitals) {
-            this(findings, shutOff, vitals, null);
+            this(findings, shutOff, vitals, direct, null, null, null);
         }
 
         public Survey(List<Finding> findings, List<String> shutOff) {
-            this(findings, shutOff, null);
+            this(findings, shutOff, null, null, null, null, null);
         }
 
         public Survey with(List<Obstacle> found) {
@@ -295,15 +251,7 @@ public final class RecoveryCalls {
      * @param source null unless an operator starts a stopped VM
      */
     public record Start(
-            VmId vm, long run, long permit, @Nullable Long edit, InventoryCalls.@Nullable Source source) {
-        public Start(VmId vm, long run, long permit, @Nullable Long edit) {
-            this(vm, run, permit, edit, null);
-        }
-
-        public Start(VmId vm, long run, long permit) {
-            this(vm, run, permit, null);
-        }
-    }
+            VmId vm, long run, long permit, @Nullable Long edit, InventoryCalls.@Nullable Source source) {}
 
     /**
      * Live-migrate the VM to another member. May be repeated.
@@ -319,9 +267,6 @@ public final class RecoveryCalls {
             String plane,
             boolean unsafe,
             @Nullable Limits limits) {
-        public Migrate(VmId vm, HostId destination, Transport transport, String plane, boolean unsafe) {
-            this(vm, destination, transport, plane, unsafe, null);
-        }
 
         public Limits limitsOrDefault() {
             return limits == null ? Limits.DRAIN : limits;

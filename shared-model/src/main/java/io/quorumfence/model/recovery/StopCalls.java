@@ -94,11 +94,7 @@ public final class StopCalls {
             @Nullable CellOrder cell,
             boolean powersOff,
             @Nullable Long over,
-            @Nullable List<VmId> retried) {
-        public Progress(UUID bootId, List<Asked> guests, @Nullable CellOrder cell, boolean powersOff) {
-            this(bootId, guests, cell, powersOff, null, null);
-        }
-    }
+            @Nullable List<VmId> retried) {}
 
     /**
      * A guest that still runs after an order to stop it.

@@ -53,11 +53,7 @@ public final class PeerMessages {
             HostId suspect,
             LifeBody life,
             Opinion opinion,
-            @Nullable Boolean distrustsDevice) {
-        public OpinionResponse(long v, HostId suspect, LifeBody life, Opinion opinion) {
-            this(v, suspect, life, opinion, null);
-        }
-    }
+            @Nullable Boolean distrustsDevice) {}
 
     @JsonInclude(NON_NULL)
     public record PromiseRequest(

@@ -302,31 +302,7 @@ public record StatusMessage(
             @Nullable String lastBy,
             @Nullable Integer warnedPercent,
             @Nullable String then,
-            @JsonInclude(NON_NULL) @Nullable Hold hold) {
-        /** Without a hold. */
-        public Lease(
-                boolean live,
-                long remainingMs,
-                @Nullable Long storageRenewalAgeMs,
-                @Nullable Long networkRenewalAgeMs,
-                @Nullable Long firstRenewalAgeMs,
-                @Nullable Long lengthMs,
-                @Nullable String lastBy,
-                @Nullable Integer warnedPercent,
-                @Nullable String then) {
-            this(
-                    live,
-                    remainingMs,
-                    storageRenewalAgeMs,
-                    networkRenewalAgeMs,
-                    firstRenewalAgeMs,
-                    lengthMs,
-                    lastBy,
-                    warnedPercent,
-                    then,
-                    null);
-        }
-    }
+            @JsonInclude(NON_NULL) @Nullable Hold hold) {}
 
     /** A hold that the host has accepted. It protects the host's VMs only once it is {@code inForce}. */
     public record Hold(long remainingMs, boolean inForce) {}
@@ -435,60 +411,7 @@ public record StatusMessage(
             @Nullable Work work,
             @Nullable String lastRefusal,
             @JsonInclude(NON_NULL) @Nullable Boolean standInVotes)
-            implements Host {
-        public Peer(
-                HostId host,
-                @Nullable Integer index,
-                long counter,
-                @Nullable UUID bootId,
-                @Nullable String phase,
-                boolean self,
-                @Nullable Long storageAgeMs,
-                @Nullable Long networkAgeMs,
-                Map<String, @Nullable Long> planes,
-                @Nullable Map<String, @Nullable Long> storages,
-                boolean suspected,
-                @Nullable Long suspectedForMs,
-                @Nullable Long suspectAfterMs,
-                @Nullable Terms terms,
-                @Nullable TimeRung timeRung,
-                @Nullable Boolean ssh,
-                @Nullable Boolean power,
-                @Nullable Long obeyed,
-                @Nullable Long beatCounter,
-                @Nullable UUID beatBootId,
-                List<VmId> vms,
-                boolean vmsComplete,
-                @Nullable Work work,
-                @Nullable String lastRefusal) {
-            this(
-                    host,
-                    index,
-                    counter,
-                    bootId,
-                    phase,
-                    self,
-                    storageAgeMs,
-                    networkAgeMs,
-                    planes,
-                    storages,
-                    suspected,
-                    suspectedForMs,
-                    suspectAfterMs,
-                    terms,
-                    timeRung,
-                    ssh,
-                    power,
-                    obeyed,
-                    beatCounter,
-                    beatBootId,
-                    vms,
-                    vmsComplete,
-                    work,
-                    lastRefusal,
-                    null);
-        }
-    }
+            implements Host {}
 
     /** Whether lease expiry can prove a host fenced, and when. */
     public record TimeRung(
@@ -538,9 +461,6 @@ public record StatusMessage(
             @Nullable Long sinceMs,
             @Nullable String host,
             @Nullable List<AlertVm> vms) {
-        public Alert(String code, @Nullable String text, @Nullable Long sinceMs) {
-            this(code, text, sinceMs, null, null);
-        }
 
         public static Alert of(String code, String text, AlertSubject subject) {
             List<AlertVm> vms = subject.vms().stream()

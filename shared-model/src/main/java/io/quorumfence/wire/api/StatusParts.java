@@ -23,10 +23,6 @@ public record StatusParts(
     /** Among the digests, says that the caller can read {@link Own}. */
     public static final String READS_OWN = "reads-own";
 
-    public StatusParts(List<Permits> permits, List<Vms> vms) {
-        this(permits, vms, null);
-    }
-
     /** @param rows null when the caller has them */
     public record Own(String digest, @Nullable List<StatusMessage.Vm> rows) {}
 

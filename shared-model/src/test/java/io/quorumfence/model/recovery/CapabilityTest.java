@@ -12,11 +12,17 @@ import org.junit.jupiter.api.Test;
 class CapabilityTest {
     private static final RecoveryCalls.Feed FEED =
             new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, new Catalog().since(0));
-    private static final RecoveryCalls.Survey SURVEY = new RecoveryCalls.Survey(List.of(), List.of());
+    private static final RecoveryCalls.Survey SURVEY =
+            new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null);
 
     private static Set<Capability> of(RecoveryCalls.@Nullable Survey survey, @Nullable List<String> announced) {
         return new RecoveryCalls.Report(
-                        FEED, new RecoveryCalls.Capacity("", 0, 0, List.of(), List.of(), survey), announced)
+                        FEED,
+                        new RecoveryCalls.Capacity("", 0, 0, List.of(), List.of(), survey),
+                        announced,
+                        null,
+                        null,
+                        null)
                 .supported();
     }
 

@@ -66,8 +66,10 @@ class IntentBookTest {
     @Test
     void aStopBarsOnlyTheFailoverOfItsOwnRun() {
         merge(intent(VM, 1, Goal.STOP, Stage.DONE), 0);
-        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN, 1), 0)).isPresent();
-        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN + 1, 1), 0)).isEmpty();
+        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN, 1, null, null), 0))
+                .isPresent();
+        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN + 1, 1, null, null), 0))
+                .isEmpty();
     }
 
     @Test
@@ -84,7 +86,8 @@ class IntentBookTest {
     @Test
     void aFailedStopBarsNoFailover() {
         merge(intent(VM, 1, Goal.SHUT_DOWN, Stage.FAILED), 0);
-        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN, 1), 0)).isEmpty();
+        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN, 1, null, null), 0))
+                .isEmpty();
     }
 
     @Test

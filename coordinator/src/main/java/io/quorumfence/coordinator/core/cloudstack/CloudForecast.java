@@ -41,11 +41,6 @@ public final class CloudForecast {
      */
     public record Restart(VmId vm, CloudVm cloud, @Nullable String destination, String problem) {}
 
-    /** @param capacity its hosts carry their VMs */
-    public CloudForecast(CloudCapacity capacity, HostMapping mapping, Map<String, Affinity> groups, HostTags tags) {
-        this(capacity, mapping, groups, tags, List.of());
-    }
-
     /** The same with the primary storages. Each VM counts as depending on all that its cluster has. */
     public CloudForecast(
             CloudCapacity capacity,

@@ -34,20 +34,6 @@ public record CloudHost(
         declarations = List.copyOf(declarations);
     }
 
-    public CloudHost(
-            String id,
-            String name,
-            String address,
-            String cluster,
-            String state,
-            String resourceState,
-            boolean hasJob,
-            List<Mark> marks,
-            List<CloudEvent> declarations,
-            int runningVms) {
-        this(id, name, address, cluster, state, resourceState, hasJob, marks, declarations, runningVms, Guests.NONE);
-    }
-
     /**
      * The host's VMs. They are read before its state, so a declaration that can still stop a VM which has left the
      * host shows as a job.

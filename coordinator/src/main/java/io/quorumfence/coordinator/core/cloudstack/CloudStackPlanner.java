@@ -250,11 +250,6 @@ public final class CloudStackPlanner {
         return vms.unread(vm, why, nowNs);
     }
 
-    /** For a call whose result is not known. */
-    public void callEnded(Call call, long nowNs) {
-        callEnded(call, "the result is unknown", nowNs);
-    }
-
     /** The error is empty after a success. Only the next reading shows the effect. */
     public void callEnded(Call call, String error, long nowNs) {
         if (call.vm() != null) {

@@ -34,18 +34,6 @@ public record CloudVm(
         events = List.copyOf(events);
     }
 
-    public CloudVm(
-            String state,
-            boolean isHa,
-            List<CloudEvent> events,
-            String name,
-            VmKind kind,
-            String host,
-            boolean hasJob,
-            CloudRules.Way way) {
-        this(state, isHa, events, name, kind, host, hasJob, way, new Details("", "", null, Set.of(), Set.of()));
-    }
-
     /**
      * What decides when the VM may start. All names are CloudStack's ids.
      *
@@ -60,10 +48,6 @@ public record CloudVm(
             networks = Set.copyOf(networks);
             groups = Set.copyOf(groups);
         }
-    }
-
-    public CloudVm(String state, boolean isHa, List<CloudEvent> events) {
-        this(state, isHa, events, "", VmKind.USER, "", false, CloudRules.Way.DECLARATION);
     }
 
     public CloudVm withMore(List<CloudEvent> more) {

@@ -136,20 +136,6 @@ public final class CellConditions {
         return VmConditions.isLeftAlone(vm);
     }
 
-    /**
-     * Call it about once a second at least.
-     *
-     * @param recovery empty where recovery is off
-     */
-    public CellPicture next(CellView view, Optional<Planner> recovery, Risks risks) {
-        return next(view, recovery, risks, CoordinatorCensus.UNKNOWN);
-    }
-
-    /** The same where the cell's coordinators are known. */
-    public CellPicture next(CellView view, Optional<Planner> recovery, Risks risks, CoordinatorCensus coordinators) {
-        return next(view, recovery, risks, coordinators, List.of());
-    }
-
     /** The same with the VMs that the coordinator follows in CloudStack. */
     public CellPicture next(
             CellView view,

@@ -29,25 +29,4 @@ public record CellPicture(
         Map<VmId, VmCondition> vms,
         VmNames names,
         Set<String> plannedStops,
-        Optional<String> shutdown) {
-    public CellPicture(
-            CellView view,
-            CellStatus status,
-            List<String> problems,
-            Map<HostId, HostCondition> hosts,
-            Map<VmId, VmCondition> vms,
-            VmNames names,
-            Set<String> plannedStops) {
-        this(view, status, problems, hosts, vms, names, plannedStops, Optional.empty());
-    }
-
-    public CellPicture(
-            CellView view,
-            CellStatus status,
-            List<String> problems,
-            Map<HostId, HostCondition> hosts,
-            Map<VmId, VmCondition> vms,
-            VmNames names) {
-        this(view, status, problems, hosts, vms, names, Set.of());
-    }
-}
+        Optional<String> shutdown) {}

@@ -11,7 +11,6 @@ import io.quorumfence.coordinator.view.RiskSummary;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
-import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.List;
@@ -25,10 +24,6 @@ public final class PlannedVms {
     private static final int RISKS_MAX = 50;
 
     private PlannedVms() {}
-
-    public static RiskSummary risks(Risks risks) {
-        return risks(risks, RecoveryRefusal.AT_RISK.remedy());
-    }
 
     static RiskSummary risks(Risks risks, String nextStep) {
         return new RiskSummary(

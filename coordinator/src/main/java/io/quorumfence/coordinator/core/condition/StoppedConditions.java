@@ -2,13 +2,14 @@ package io.quorumfence.coordinator.core.condition;
 
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.StoredDoubt;
-import io.quorumfence.coordinator.core.recovery.VmRequest;
+import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.StoredVm;
+import io.quorumfence.model.recovery.VmIntent;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,7 @@ public final class StoppedConditions {
         VmReasons.Why why = StoredDoubt.differing(vm, latest)
                 .or(() -> StoredDoubt.held(planner.catalog(), vm, copy))
                 .map(doubt -> new VmReasons.Why(doubt.code(), doubt.reason(), doubt.nextStep()))
-                .or(() -> planner.requests().latest(vm).flatMap(StoppedConditions::of))
+                .or(() -> planner.recentIntent(vm).flatMap(StoppedConditions::of))
                 .orElse(VmReasons.NONE);
         return Optional.of(new VmCondition(
                 vm.toString(),
@@ -50,8 +51,8 @@ public final class StoppedConditions {
                 List.of()));
     }
 
-    private static Optional<VmReasons.Why> of(VmRequest request) {
-        if (!request.wish().starts()) {
+    private static Optional<VmReasons.Why> of(Request request) {
+        if (request.intent().goal() != VmIntent.Goal.START) {
             return Optional.empty();
         }
         if (request.outcome().isEmpty()) {

@@ -45,38 +45,6 @@ public record CellReport(
         Set<String> unwritten,
         Set<String> plannedStops,
         Optional<String> shutdown) {
-    public CellReport(
-            List<Incident> incidents,
-            List<HostCondition> hosts,
-            Set<String> answering,
-            List<VmCondition> vms,
-            List<Alert> alerts,
-            Set<String> shuttingDown,
-            Set<String> unwritten,
-            Set<String> plannedStops) {
-        this(incidents, hosts, answering, vms, alerts, shuttingDown, unwritten, plannedStops, Optional.empty());
-    }
-
-    public CellReport(
-            List<Incident> incidents,
-            List<HostCondition> hosts,
-            Set<String> answering,
-            List<VmCondition> vms,
-            List<Alert> alerts,
-            Set<String> shuttingDown,
-            Set<String> unwritten) {
-        this(incidents, hosts, answering, vms, alerts, shuttingDown, unwritten, Set.of());
-    }
-
-    public CellReport(
-            List<Incident> incidents,
-            List<HostCondition> hosts,
-            Set<String> answering,
-            List<VmCondition> vms,
-            List<Alert> alerts,
-            Set<String> shuttingDown) {
-        this(incidents, hosts, answering, vms, alerts, shuttingDown, Set.of());
-    }
 
     public static CellReport of(CellPicture picture) {
         List<Alert> alerts = new ArrayList<>(picture.status().alerts());

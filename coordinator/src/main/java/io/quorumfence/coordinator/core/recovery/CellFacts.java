@@ -50,27 +50,6 @@ public record CellFacts(
         long cellOrder,
         boolean storageStalled,
         boolean disabled) {
-    public CellFacts(
-            Map<HostId, Host> hosts,
-            List<PermitView> permits,
-            long newestPermit,
-            Set<VmId> ignored,
-            long storageLatencyMs,
-            Set<HostId> removed,
-            boolean onHold,
-            Set<VmId> returning) {
-        this(hosts, permits, newestPermit, ignored, storageLatencyMs, removed, onHold, returning, 0, false, false);
-    }
-
-    /** A cell that has removed no host and is not on hold. */
-    public CellFacts(
-            Map<HostId, Host> hosts,
-            List<PermitView> permits,
-            long newestPermit,
-            Set<VmId> ignored,
-            long storageLatencyMs) {
-        this(hosts, permits, newestPermit, ignored, storageLatencyMs, Set.of(), false, Set.of());
-    }
 
     /** What a {@link HostAssessment} means for placement. */
     public enum Health {

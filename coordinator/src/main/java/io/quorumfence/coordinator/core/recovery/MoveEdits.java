@@ -34,11 +34,6 @@ public final class MoveEdits {
         return edit(catalog, List.of(), marked(catalog, host, Set.of(Cause.values()), Cause.REQUESTED));
     }
 
-    /** Makes the host the only home of the VM. */
-    public static Edit assign(Catalog catalog, VmEntry entry, HostId host) {
-        return edit(catalog, List.of(), List.of(catalog.origin(entry).assigned(entry, host)));
-    }
-
     /** Makes the destination of each outlook the only home of its VM. */
     public static Edit assign(Catalog catalog, List<VmOutlook> plan) {
         return edit(catalog, List.of(), assigned(catalog, plan));

@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.core.recovery.forecast.Balancer;
 import io.quorumfence.coordinator.core.recovery.forecast.LossPlans;
 import io.quorumfence.coordinator.core.recovery.forecast.RuleBreaches;
 import io.quorumfence.coordinator.core.recovery.intent.Intents;
+import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Holds;
 import io.quorumfence.coordinator.core.recovery.lifecycle.LostRuns;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
@@ -18,7 +19,6 @@ import io.quorumfence.coordinator.core.recovery.maintenance.Drains;
 import io.quorumfence.coordinator.core.recovery.maintenance.Evacuations;
 import io.quorumfence.coordinator.core.recovery.maintenance.MaintenanceStops;
 import io.quorumfence.coordinator.core.recovery.maintenance.Migrations;
-import io.quorumfence.coordinator.core.recovery.maintenance.RequestedMove;
 import io.quorumfence.coordinator.core.recovery.maintenance.Returns;
 import io.quorumfence.coordinator.core.recovery.maintenance.Shutdowns;
 import io.quorumfence.coordinator.core.recovery.placement.HostFindings;
@@ -307,20 +307,6 @@ public final class Planner {
                 : Optional.empty();
     }
 
-    /**
-     * Checks a migration that an owner asks for. The result has a destination, or says why there is none.
-     *
-     * @param wanted empty for the best other host; the VM's own host to keep it there
-     */
-    public VmOutlook planMigration(VmEntry vm, Optional<HostId> wanted, CellFacts facts, long nowNs) {
-        return planGroupMigration(vm, wanted, facts, nowNs).get(0);
-    }
-
-    /** The same, followed by the other VMs of its keep-together group. */
-    public List<VmOutlook> planGroupMigration(VmEntry vm, Optional<HostId> wanted, CellFacts facts, long nowNs) {
-        return RequestedMove.plan(passWithMigrations(facts, nowNs), vm, wanted);
-    }
-
     /** Why the cell is not to be balanced now. */
     public Optional<String> balanceObstacle(CellFacts facts, long nowNs) {
         return Balancer.obstacle(pass(facts, nowNs), outlooks);
@@ -338,15 +324,6 @@ public final class Planner {
         };
     }
 
-    /**
-     * Checks the next move of a balance, with the result of {@link #planGroupMigration}.
-     *
-     * @param hosts those of the plan
-     */
-    public List<VmOutlook> planBalanceMove(VmEntry vm, HostId to, List<HostId> hosts, CellFacts facts, long nowNs) {
-        return Balancer.next(passWithMigrations(facts, nowNs), outlooks, vm, to, hosts);
-    }
-
     /** Why the VM cannot have this operator's policy. A contradiction that stands already does not count. */
     public Optional<String> contradiction(VmId vm, VmPolicy operators) {
         return RuleBreaches.newContradiction(catalog, vm, operators);
@@ -362,8 +339,8 @@ public final class Planner {
         return returns.outlooks();
     }
 
-    public VmRequests requests() {
-        return new VmRequests(intents, catalog, () -> steppedNs);
+    public Optional<Request> recentIntent(VmId vm) {
+        return intents.recent(vm, catalog.lastRun(vm), steppedNs);
     }
 
     public Intents intents() {
@@ -491,7 +468,7 @@ public final class Planner {
         return new Pass(settings, catalog, facts, reports, confirmations, recent, nowNs);
     }
 
-    private Pass passWithMigrations(CellFacts facts, long nowNs) {
+    Pass passWithMigrations(CellFacts facts, long nowNs) {
         Pass pass = pass(facts, nowNs);
         migrations.reserve(pass);
         precedence.decideAll(pass);

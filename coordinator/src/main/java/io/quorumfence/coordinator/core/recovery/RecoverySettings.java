@@ -65,18 +65,6 @@ public record RecoverySettings(
         ALWAYS
     }
 
-    public RecoverySettings with(Moves chosen) {
-        return new RecoverySettings(
-                mode,
-                reserveMemoryMiB,
-                memoryCommitPercent,
-                slowStorage,
-                migrationTransport,
-                migrationPlane,
-                migrationUnsafe,
-                chosen);
-    }
-
     /** What the coordinator does in the cell. */
     public enum Mode {
         OFF,

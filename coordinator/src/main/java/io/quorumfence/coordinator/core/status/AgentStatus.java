@@ -43,65 +43,6 @@ public record AgentStatus(
         redundancy = List.copyOf(redundancy);
     }
 
-    /** Of a host that runs no storage. */
-    public AgentStatus(
-            CellId cell,
-            HostId host,
-            long counter,
-            UUID bootId,
-            AgentPhase phase,
-            Lease lease,
-            @Nullable HostTerms terms,
-            Keeper keeper,
-            List<StorageLane> storages,
-            List<HostView> hosts,
-            OwnVms own,
-            @Nullable RecordView record,
-            Cluster cluster,
-            List<Alert> alerts,
-            boolean shuttingDown,
-            @Nullable String version) {
-        this(
-                cell,
-                host,
-                counter,
-                bootId,
-                phase,
-                lease,
-                terms,
-                keeper,
-                storages,
-                hosts,
-                own,
-                record,
-                cluster,
-                alerts,
-                shuttingDown,
-                version,
-                List.of());
-    }
-
-    /** Of a host that is not shutting down. */
-    public AgentStatus(
-            CellId cell,
-            HostId host,
-            long counter,
-            UUID bootId,
-            AgentPhase phase,
-            Lease lease,
-            @Nullable HostTerms terms,
-            Keeper keeper,
-            List<StorageLane> storages,
-            List<HostView> hosts,
-            OwnVms own,
-            @Nullable RecordView record,
-            Cluster cluster,
-            List<Alert> alerts) {
-        this(
-                cell, host, counter, bootId, phase, lease, terms, keeper, storages, hosts, own, record, cluster, alerts,
-                false, null);
-    }
-
     /** What this agent sees of another host. */
     public Optional<HostView> viewOf(HostId other) {
         return hosts.stream()
@@ -138,16 +79,7 @@ public record AgentStatus(
             long remainingMs,
             @Nullable Long storageRenewalAgeMs,
             @Nullable Long networkRenewalAgeMs,
-            @Nullable Hold hold) {
-        /** Without a hold. */
-        public Lease(
-                boolean live,
-                long remainingMs,
-                @Nullable Long storageRenewalAgeMs,
-                @Nullable Long networkRenewalAgeMs) {
-            this(live, remainingMs, storageRenewalAgeMs, networkRenewalAgeMs, null);
-        }
-    }
+            @Nullable Hold hold) {}
 
     /** A hold that the host has accepted. It protects the host's VMs to its end only once it is {@code inForce}. */
     public record Hold(long remainingMs, boolean inForce) {}
@@ -190,10 +122,6 @@ public record AgentStatus(
             List<VmId> vms) {
         public Alert {
             vms = List.copyOf(vms);
-        }
-
-        public Alert(String code, String text, long sinceMs) {
-            this(code, text, sinceMs, null, List.of());
         }
     }
 }

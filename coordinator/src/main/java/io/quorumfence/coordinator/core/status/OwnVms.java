@@ -17,10 +17,6 @@ public record OwnVms(
         vms = List.copyOf(vms);
     }
 
-    public OwnVms(List<OwnVm> vms, boolean complete) {
-        this(vms, complete, null);
-    }
-
     public Optional<OwnVm> find(VmId vm) {
         return vms.stream().filter(own -> own.vm().equals(vm)).findFirst();
     }
@@ -31,13 +27,5 @@ public record OwnVms(
      * @param declared the class that its definition asks for, empty when it asks for none
      * @param awaitsWrite it has just started, and has yet to complete a write
      */
-    public record OwnVm(VmId vm, String name, long pid, String state, String declared, boolean awaitsWrite) {
-        public OwnVm(VmId vm, String name, long pid, String state, String declared) {
-            this(vm, name, pid, state, declared, false);
-        }
-
-        public OwnVm(VmId vm, String name, long pid, String state) {
-            this(vm, name, pid, state, "");
-        }
-    }
+    public record OwnVm(VmId vm, String name, long pid, String state, String declared, boolean awaitsWrite) {}
 }

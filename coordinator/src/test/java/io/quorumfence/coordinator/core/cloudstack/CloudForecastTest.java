@@ -48,7 +48,8 @@ class CloudForecastTest {
         HostMapping mapping = new HostMapping(
                 List.of(new HostId("h1")), (id, name) -> id.value().equals(name), listed);
         Map<String, Affinity> groups = Map.of("apart", Affinity.APART, "together", Affinity.TOGETHER);
-        List<Restart> restarts = new CloudForecast(new CloudCapacity(hosts, thresholds), mapping, groups, HostTags.NONE)
+        List<Restart> restarts = new CloudForecast(
+                        new CloudCapacity(hosts, thresholds), mapping, groups, HostTags.NONE, List.of())
                 .without(new HostId("h1"))
                 .orElseThrow();
         return restarts.stream()

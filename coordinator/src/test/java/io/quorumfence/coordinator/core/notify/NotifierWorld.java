@@ -169,10 +169,28 @@ final class NotifierWorld {
             inFlight.clear();
             CellReport all = pictures.get(Math.max(0, pictures.size() - 1 - lagS));
             if (missesAlerts) {
-                all = new CellReport(all.incidents(), all.hosts(), all.answering(), all.vms(), List.of(), Set.of());
+                all = new CellReport(
+                        all.incidents(),
+                        all.hosts(),
+                        all.answering(),
+                        all.vms(),
+                        List.of(),
+                        Set.of(),
+                        Set.of(),
+                        Set.of(),
+                        Optional.empty());
             }
             CellReport seen = isBlind
-                    ? new CellReport(all.incidents(), all.hosts(), Set.of(host), List.of(), List.of(), Set.of())
+                    ? new CellReport(
+                            all.incidents(),
+                            all.hosts(),
+                            Set.of(host),
+                            List.of(),
+                            List.of(),
+                            Set.of(),
+                            Set.of(),
+                            Set.of(),
+                            Optional.empty())
                     : all;
             for (Notifier.Send send : own.step(seen, wallMs(), TimeUnit.SECONDS.toNanos(nowS))) {
                 boolean ok = !isFirewalled && !receiversDown.contains(send.receiver());
@@ -211,7 +229,9 @@ final class NotifierWorld {
                                 SelfFencing.READY,
                                 false,
                                 1,
-                                List.of()))
+                                List.of(),
+                                null,
+                                false))
                         .toList(),
                 nodes.stream()
                         .filter(node -> node.state == HostState.UP)
@@ -219,7 +239,10 @@ final class NotifierWorld {
                         .collect(Collectors.toSet()),
                 List.copyOf(vms.values()),
                 List.copyOf(alerts),
-                Set.copyOf(shuttingDown));
+                Set.copyOf(shuttingDown),
+                Set.of(),
+                Set.of(),
+                Optional.empty());
         for (int i = 0; i < seconds; i++) {
             nowS++;
             pictures.add(picture);

@@ -150,7 +150,7 @@ class BalancerTest {
         BalancePlan plan = plan();
         for (BalancePlan.Move move : plan.moves()) {
             VmEntry first = rig.catalog.vm(move.vms().get(0).vm()).orElseThrow();
-            assertThat(rig.planner.planGroupMigration(first, Optional.of(move.to()), rig.facts(), 0))
+            assertThat(rig.planMigration(first, Optional.of(move.to())))
                     .as(cell)
                     .allMatch(vm -> move.to().equals(vm.destination()));
             move.vms().forEach(vm -> rig.arrive(vm.vm(), move.to()));

@@ -22,7 +22,10 @@ class CatalogWaitTest {
     private void report(HostId host, Catalog.Page page) {
         var feed = new RecoveryCalls.Feed(new RecoveryCalls.Cursor("p", page.next()), page.changes());
         rig.planner.reported(
-                host, new RecoveryCalls.Report(feed, Objects.requireNonNull(rig.capacities.get(host))), nowNs);
+                host,
+                new RecoveryCalls.Report(
+                        feed, Objects.requireNonNull(rig.capacities.get(host)), null, null, null, null),
+                nowNs);
     }
 
     private List<RecoveryCommand> stepAfter(int seconds) {

@@ -35,7 +35,8 @@ class CpuPlacementTest {
 
     /** An older agent gives no reason. */
     private void misses(HostId host, String why) {
-        Survey survey = new Survey(List.of(new Finding(CPU.key(), Part.Flaw.MISSING, why)), List.of());
+        Survey survey = new Survey(
+                List.of(new Finding(CPU.key(), Part.Flaw.MISSING, why)), List.of(), null, null, null, null, null);
         rig.capacities.put(host, new Capacity("", 4_608, 4_608, List.of(), List.of(), survey));
     }
 
@@ -49,10 +50,7 @@ class CpuPlacementTest {
         assertThat(drained().destination()).isEqualTo(H2);
         misses(H2, LACKS);
         assertThat(drained().destination()).isEqualTo(H3);
-        assertThat(rig.planner
-                        .planMigration(vm, Optional.of(H2), rig.facts(), 0)
-                        .detail())
-                .isEqualTo("h2 " + LACKS);
+        assertThat(rig.planMigration(vm, Optional.of(H2)).get(0).detail()).isEqualTo("h2 " + LACKS);
     }
 
     @Test

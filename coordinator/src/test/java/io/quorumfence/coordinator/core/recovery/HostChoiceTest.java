@@ -10,6 +10,8 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.Balloon;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.HostUsage;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -27,14 +29,14 @@ class HostChoiceTest {
     @CsvSource({"100, 768, 0", "300, 768, 1", "300, 255, 0"})
     void aBalloonCountsOnlyWithOvercommit(int percent, long availableMiB, int starts) {
         onlyH2(percent, availableMiB);
-        rig.catalog.merge(Balloon.set(rig.vm(H1, 1_024, NONE), 256));
+        rig.catalog.merge(withBalloon(rig.vm(H1, 1_024, NONE), 256));
         assertThat(rig.asks(1)).hasSize(starts);
     }
 
     @Test
     void theCeilingStillCountsAgainstTheCommitLimit() {
         onlyH2(150, 4_000);
-        rig.catalog.merge(Balloon.set(rig.vm(H1, 8_000, NONE), 256));
+        rig.catalog.merge(withBalloon(rig.vm(H1, 8_000, NONE), 256));
         assertThat(rig.asks(1)).isEmpty();
     }
 
@@ -108,5 +110,11 @@ class HostChoiceTest {
         rig.host(H2, 4_096, availableMiB, 0);
         rig.set(H1, CellFacts.Health.GONE);
         rig.set(H3, CellFacts.Health.GONE);
+    }
+
+    private static VmEntry withBalloon(VmEntry entry, long sizeMiB) {
+        List<Part> parts = List.of(Balloon.part(sizeMiB, true));
+        return entry.described(
+                entry.profile(), new Machine(entry.home(), "", parts, false, false, null, false, List.of()));
     }
 }

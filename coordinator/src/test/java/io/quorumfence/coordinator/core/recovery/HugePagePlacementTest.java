@@ -49,7 +49,8 @@ class HugePagePlacementTest {
                         ordinaryMiB + Stream.of(pools).mapToLong(Pool::freeMiB).sum(),
                         List.of(),
                         List.of(),
-                        new Survey(List.of(), List.of()).with(new HugePages(SMALL, List.of(pools)))));
+                        new Survey(List.of(), List.of(), null, null, null, null, null)
+                                .with(new HugePages(SMALL, List.of(pools)))));
     }
 
     private static Pool free(long pageKiB, long freeMiB) {

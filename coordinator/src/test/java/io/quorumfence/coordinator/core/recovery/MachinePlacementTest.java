@@ -243,7 +243,7 @@ class MachinePlacementTest {
                         9_999,
                         List.of("path /a"),
                         List.of(),
-                        new RecoveryCalls.Survey(List.of(), List.of())));
+                        new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null)));
         assertThat(rig.destinations(1)).containsExactly(H3);
     }
 
@@ -264,8 +264,9 @@ class MachinePlacementTest {
         RecoveryCalls.Edit edit = new RecoveryCalls.Edit(List.of(), List.of(drain), List.of());
         RecoveryCalls.Feed feed = new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, rig.catalog.since(0));
         RecoveryCalls.Capacity capacity = new RecoveryCalls.Capacity("", 0, 0, List.of(), List.of());
-        rig.planner.reported(H1, new RecoveryCalls.Report(feed, capacity, Capability.announced()), 0);
-        rig.planner.reported(H2, new RecoveryCalls.Report(feed, capacity, List.of("RECOVERY", "STOPS")), 0);
+        rig.planner.reported(H1, new RecoveryCalls.Report(feed, capacity, Capability.announced(), null, null, null), 0);
+        rig.planner.reported(
+                H2, new RecoveryCalls.Report(feed, capacity, List.of("RECOVERY", "STOPS"), null, null, null), 0);
 
         assertThat(Messages.toMap(rig.planner.editFor(H1, edit)).toString()).contains("until=5");
         assertThat(rig.planner.editFor(H2, edit).drains()).containsExactly(new Catalog.Drain(H1, 1, true, "ann", ""));

@@ -32,9 +32,8 @@ class MigrationPlanningTest {
     private static final long GIB = 1_024;
     private static final Link GIGABIT = new Link("a", 1_000L, null);
 
-    private final PlannerRig rig = new PlannerRig(RecoverySettings.standard(RecoverySettings.Mode.RESTART)
-            .with(new RecoverySettings.Moves(
-                    RecoverySettings.ReturnVms.MAINTENANCE, Duration.ofMinutes(10), true, Duration.ofSeconds(5))));
+    private final PlannerRig rig = new PlannerRig(with(new RecoverySettings.Moves(
+            RecoverySettings.ReturnVms.MAINTENANCE, Duration.ofMinutes(10), true, Duration.ofSeconds(5))));
 
     private RecoveryCalls.@Nullable Shutdown shutdown;
 
@@ -45,9 +44,9 @@ class MigrationPlanningTest {
 
     private void report(HostId host, long totalMiB, Link link, List<Size> sizes, Transfer... transfers) {
         List<Migrate> orders = Stream.of(transfers)
-                .map(transfer -> new Migrate(transfer.vm(), H2, RecoveryCalls.Transport.SSH, "", false))
+                .map(transfer -> new Migrate(transfer.vm(), H2, RecoveryCalls.Transport.SSH, "", false, null))
                 .toList();
-        RecoveryCalls.Survey survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, shutdown)
+        RecoveryCalls.Survey survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, shutdown, null)
                 .with(new MigrationReport(List.of(transfers), List.of(link), sizes));
         String trouble = shutdown == null ? "" : "is shutting down";
         rig.capacities.put(host, new Capacity(trouble, totalMiB, totalMiB, List.of(), orders, survey));
@@ -195,5 +194,18 @@ class MigrationPlanningTest {
         shutdown = new RecoveryCalls.Shutdown(false, true);
         report(H1, 1_024 * GIB, new Link("a", 1_000L, 1_000_000L), List.of());
         assertThat(ordered(6)).containsExactly(db.vm());
+    }
+
+    private static RecoverySettings with(RecoverySettings.Moves moves) {
+        RecoverySettings base = RecoverySettings.standard(RecoverySettings.Mode.RESTART);
+        return new RecoverySettings(
+                base.mode(),
+                base.reserveMemoryMiB(),
+                base.memoryCommitPercent(),
+                base.slowStorage(),
+                base.migrationTransport(),
+                base.migrationPlane(),
+                base.migrationUnsafe(),
+                moves);
     }
 }

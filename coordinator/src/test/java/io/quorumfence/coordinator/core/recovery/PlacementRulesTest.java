@@ -65,7 +65,8 @@ class PlacementRulesTest {
         rig.grant(rig.vm(H1, 1, together("a")), H2);
         rig.set(H1, CellFacts.Health.GONE);
         assertThat(rig.run(1))
-                .containsExactly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1)));
+                .containsExactly(
+                        new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, null, null)));
     }
 
     @Test
@@ -131,14 +132,11 @@ class PlacementRulesTest {
                             4_608,
                             List.of(),
                             List.of(),
-                            new RecoveryCalls.Survey(List.of(), List.of(), vitals)));
+                            new RecoveryCalls.Survey(List.of(), List.of(), vitals, null, null, null, null)));
         });
         VmEntry free = rig.vm(H1);
         assertThat(rig.run(1)).singleElement().asString().contains(free.vm().toString());
-        assertThat(rig.planner
-                        .planMigration(vm, Optional.of(H2), rig.facts(), 0)
-                        .detail())
-                .contains("maintenance policy");
+        assertThat(rig.planMigration(vm, Optional.of(H2)).get(0).detail()).contains("maintenance policy");
     }
 
     @Test
@@ -150,7 +148,7 @@ class PlacementRulesTest {
                 List.of(),
                 null,
                 null,
-                MoveEdits.assign(rig.catalog, vm, H2).origins()));
+                List.of(rig.catalog.origin(vm).assigned(vm, H2))));
         rig.vm(H2, 3_000, NONE);
         assertThat(rig.run(8)).isEmpty();
     }
@@ -161,12 +159,10 @@ class PlacementRulesTest {
         rig.vm(H1, 1_000, together("a"));
         rig.vm(H2, 3_000, NONE);
         rig.run(1);
-        assertThat(rig.planner.planGroupMigration(vm, Optional.empty(), rig.facts(), 0))
+        assertThat(rig.planMigration(vm, Optional.empty()))
                 .extracting(VmOutlook::destination)
                 .containsExactly(H3, H3);
-        assertThat(rig.planner
-                        .planMigration(vm, Optional.of(H2), rig.facts(), 0)
-                        .detail())
+        assertThat(rig.planMigration(vm, Optional.of(H2)).get(0).detail())
                 .contains("h2 has 1096 MiB", "keep-together group a");
     }
 
@@ -180,7 +176,7 @@ class PlacementRulesTest {
                 List.of(),
                 null,
                 null,
-                MoveEdits.assign(rig.catalog, vm, H2).origins()));
+                List.of(rig.catalog.origin(vm).assigned(vm, H2))));
         assertThat(rig.run(8)).isEmpty();
         assertThat(rig.planner.returns().get(0).detail()).contains("keep-together group a");
     }

@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.Awaited;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.recovery.CellFacts.Health;
+import io.quorumfence.coordinator.core.recovery.maintenance.RequestedMove;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
@@ -76,14 +77,20 @@ final class PlannerRig {
     void survey(HostId host, List<RecoveryCalls.Finding> findings) {
         capacities.put(
                 host,
-                new Capacity("", 4_608, 4_608, List.of(), List.of(), new RecoveryCalls.Survey(findings, List.of())));
+                new Capacity(
+                        "",
+                        4_608,
+                        4_608,
+                        List.of(),
+                        List.of(),
+                        new RecoveryCalls.Survey(findings, List.of(), null, null, null, null, null)));
     }
 
     /** A fit host with ten CPUs, and so much memory for VMs. */
     void host(HostId host, long roomMiB, long availableMiB, int cpuPercent, HostUsage.Vm... vms) {
         set(host, Health.FIT);
-        RecoveryCalls.Survey survey =
-                new RecoveryCalls.Survey(List.of(), List.of()).with(new HostUsage(10, cpuPercent, List.of(vms)));
+        RecoveryCalls.Survey survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null)
+                .with(new HostUsage(10, cpuPercent, List.of(vms)));
         capacities.put(host, new Capacity("", roomMiB + 512, availableMiB, List.of(), List.of(), survey));
     }
 
@@ -172,7 +179,8 @@ final class PlannerRig {
     }
 
     CellFacts facts() {
-        return new CellFacts(hosts, permits, permits.size(), ignored, latencyMs, removed, onHold, Set.of());
+        return new CellFacts(
+                hosts, permits, permits.size(), ignored, latencyMs, removed, onHold, Set.of(), 0, false, false);
     }
 
     /** The commands of so many seconds, at one step a second. */
@@ -181,8 +189,8 @@ final class PlannerRig {
         for (int i = 0; i < seconds; i++) {
             nowNs += 1_000_000_000L;
             RecoveryCalls.Feed feed = new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, catalog.since(0));
-            capacities.forEach(
-                    (host, capacity) -> planner.reported(host, new RecoveryCalls.Report(feed, capacity), nowNs));
+            capacities.forEach((host, capacity) ->
+                    planner.reported(host, new RecoveryCalls.Report(feed, capacity, null, null, null, null), nowNs));
             commands.addAll(planner.step(Optional.of(facts()), id -> Optional.of(verdict), nowNs));
         }
         return commands;
@@ -208,5 +216,10 @@ final class PlannerRig {
 
     List<String> alerts() {
         return planner.alertsFor(H1).stream().map(RecoveryCalls.Notice::code).toList();
+    }
+
+    /** The VM and its partners, each with its destination. Or one entry that says why the VM cannot move. */
+    List<VmOutlook> planMigration(VmEntry vm, Optional<HostId> wanted) {
+        return RequestedMove.plan(planner.passWithMigrations(facts(), 0), vm, wanted);
     }
 }

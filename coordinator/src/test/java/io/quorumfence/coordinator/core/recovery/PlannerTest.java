@@ -205,7 +205,7 @@ class PlannerTest {
         rig.grantDirect(first, H3);
         rig.grantDirect(rig.vm(H1, 1, APART), H3);
         assertThat(rig.run(10))
-                .containsOnly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1)));
+                .containsOnly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, null, null)));
     }
 
     @Test
@@ -225,7 +225,8 @@ class PlannerTest {
         rig.grant(first, H3);
         rig.grant(rig.vm(H1, 1, APART), H3);
         assertThat(rig.run(1))
-                .containsExactly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1)));
+                .containsExactly(
+                        new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, null, null)));
     }
 
     @Test

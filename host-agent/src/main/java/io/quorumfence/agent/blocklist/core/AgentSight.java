@@ -26,10 +26,6 @@ public record AgentSight(Optional<CellRecord> record, long joined, boolean betwe
      */
     public record Suspects(Set<FenceToken> toBlocklist, Map<HostId, Long> offSinceNs) {}
 
-    public AgentSight(Optional<CellRecord> record, long joined, boolean between, long renewedNs) {
-        this(record, joined, between, renewedNs, new Suspects(Set.of(), Map.of()));
-    }
-
     public static AgentSight of(AgentState state) {
         long joined = AgentFacts.isJoined(state)
                 ? AgentFacts.life(state).map(Incarnation::counter).orElse(0L)

@@ -17,7 +17,7 @@ public final class BlocklistCore {
     public static final Duration TICK = Duration.ofMillis(100);
 
     private final BlocklistCheck check;
-    private final BlocklistWatch watch;
+    final BlocklistWatch watch;
     private final BlocklistGate gate;
     private final EarlyProof early;
     private final DeadOsds osds = new DeadOsds();
@@ -25,11 +25,6 @@ public final class BlocklistCore {
 
     /** The settings of these names. */
     public record Options(boolean earlyProof, boolean markOsdsDown) {}
-
-    /** A guard that only follows proofs. */
-    public BlocklistCore(HostId self, Map<HostId, List<String>> addresses, Duration timeout, long nowNs) {
-        this(self, addresses, timeout, new Options(false, false), nowNs);
-    }
 
     /**
      * @param addresses from which each host reaches Ceph
@@ -82,9 +77,5 @@ public final class BlocklistCore {
     /** The alert that stands, if any. */
     public Optional<DeliverAlert> alert() {
         return watch.alert();
-    }
-
-    BlocklistWatch watch() {
-        return watch;
     }
 }

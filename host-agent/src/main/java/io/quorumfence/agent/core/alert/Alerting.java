@@ -128,10 +128,6 @@ public final class Alerting {
         return String.join(" ", undelivered.values());
     }
 
-    public void addDeliveryAndCertificateAlerts(List<StandingAlert> alerts) {
-        addDeliveryAndCertificateAlerts(AlertSubject.CELL, alerts);
-    }
-
     public void addDeliveryAndCertificateAlerts(AlertSubject self, List<StandingAlert> alerts) {
         if (!undelivered.isEmpty()) {
             alerts.add(new StandingAlert(AlertCode.ALERT_UNDELIVERED, self, undelivered()));

@@ -6,9 +6,6 @@ import io.quorumfence.model.message.AlertSubject;
 
 /** A condition that an operator should know of: a stable code, one line, and what it concerns. */
 public record StandingAlert(String code, String text, AlertSubject subject) {
-    public StandingAlert(String code, String text) {
-        this(code, text, AlertSubject.CELL);
-    }
 
     public StandingAlert(AlertCode code, AlertSubject subject, String text) {
         this(code.code(), text, subject);

@@ -3,12 +3,9 @@ package io.quorumfence.agent.core.disk;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
-import io.quorumfence.agent.core.base.StandingAlert;
-import io.quorumfence.agent.core.host.HostView;
 import io.quorumfence.agent.core.host.InventoryView;
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.core.lease.LeaseView;
-import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.reaction.PolicyView;
 import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.Lane;
@@ -18,7 +15,6 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
-import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.quorum.Quorum;
 import java.util.List;
@@ -170,48 +166,4 @@ public final class VmDisks {
     }
 
     // --- released signatures
-
-    /** @deprecated It needs neither peers nor the host. */
-    @Deprecated
-    public static VmDisks start(
-            AgentContext context,
-            StorageView lanes,
-            NetworkView peers,
-            RecordView replica,
-            HostView local,
-            InventoryView inventory,
-            StartBarriers barriers,
-            PolicyView policy,
-            LeaseView lease) {
-        return start(context, lanes, replica, inventory, barriers, policy, lease);
-    }
-
-    /** @deprecated It needs neither peers nor the host. */
-    @Deprecated
-    public VmDisks copy(
-            AgentContext context,
-            StorageView lanes,
-            NetworkView peers,
-            RecordView replica,
-            HostView local,
-            InventoryView inventory,
-            StartBarriers barriers,
-            PolicyView policy,
-            LeaseView lease) {
-        return copy(context, lanes, replica, inventory, barriers, policy, lease);
-    }
-
-    /** @deprecated It needs no time. */
-    @Deprecated
-    public void diskLooked(EffectObservation.DiskLooked looked, long nowNs, Out out) {
-        diskLooked(looked, out);
-    }
-
-    /** @deprecated The disk watch asks the peers itself. */
-    @Deprecated
-    public void storageSaid(PeerObservation.StorageSaid said, long nowNs) {}
-
-    /** @deprecated The disk watch raises these alerts itself. */
-    @Deprecated
-    public void addAlerts(List<StandingAlert> alerts) {}
 }

@@ -265,16 +265,6 @@ public final class Fencing implements FencingView {
         return new RetryAdvice(s, known.deadlines).of(vm, nowNs);
     }
 
-    /** Whether waiting could prove this incarnation dead, in words. */
-    public String outlook(HostId host, Incarnation life) {
-        return known.deadlines.outlook(host, life).reason();
-    }
-
-    /** The stage of the work on a host; empty when there is none. */
-    public String stage(HostId host) {
-        return declarations.on(host).map(d -> d.work.stage.name()).orElse("");
-    }
-
     public FenceStatus status(HostId host, Optional<Incarnation> life, long nowNs) {
         return report.status(host, life, nowNs);
     }

@@ -77,11 +77,6 @@ public final class Lease implements LeaseView {
         return s.selfNs();
     }
 
-    @Override
-    public boolean hadHostMajority(long nowNs) {
-        return nowNs - Math.max(s.renewals.networkNs, s.renewals.floorNs) < s.selfNs();
-    }
-
     /** Warns of the end of the lease and notices it; true when that ends this incarnation. */
     public boolean expires(long nowNs, Out out) {
         EarlyWarning.check(s, nowNs, out);
@@ -219,17 +214,6 @@ public final class Lease implements LeaseView {
     /** Whether arming or disarming waits for a majority. */
     public boolean isArmingUnderWay() {
         return s.arming.state == Arming.State.ARMING || s.arming.state == Arming.State.DISARMING;
-    }
-
-    /** @deprecated A restart needs no preparation, because the stand-in keeps the lease. */
-    @Deprecated
-    public void prepareRestart(ArmingDemand demand) {}
-
-    /** @deprecated See {@link #prepareRestart}. */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean isReadyForRestart() {
-        return true;
     }
 
     // --- the hold

@@ -96,10 +96,6 @@ final class LeaseState {
         return context.self();
     }
 
-    long nextId() {
-        return context.nextId();
-    }
-
     /** Readers date a beat by how far its sequence is beyond that of a request (rule 2). */
     long nextSequence(long nowNs) {
         sequence = isTimed ? Math.max(sequence + 1, nowNs) : sequence + 1;

@@ -14,9 +14,6 @@ public interface LeaseView {
     /** How long a renewal lasts. */
     long lengthNs();
 
-    /** Whether a host majority renewed the lease within its length, or this process has not tried for so long. */
-    boolean hadHostMajority(long nowNs);
-
     /** What beats and rounds promise now, apart from a hold. */
     Terms terms();
 

@@ -220,10 +220,6 @@ public final class StorageLanes implements StorageView {
         lane.beatsReadNs = endNs;
     }
 
-    public void see(Lane lane, Beat beat, long endNs) {
-        see(lane, beat, endNs, endNs);
-    }
-
     /** @param begunNs the latest moment at which the beat can have begun */
     public void see(Lane lane, Beat beat, long begunNs, long endNs) {
         Sighting before = lane.sighting(beat.host());

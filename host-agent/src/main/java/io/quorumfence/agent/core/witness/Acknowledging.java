@@ -36,10 +36,6 @@ public final class Acknowledging {
         this.witness = witness;
     }
 
-    public void answer(PlaneId plane, AckRequest request, long nowNs, Out out) {
-        answer(plane, request, 0, nowNs, out);
-    }
-
     /** @param permit one that a stand-in shall give up if it is unused; 0 for none */
     public void answer(PlaneId plane, AckRequest request, long permit, long nowNs, Out out) {
         Ack.Kind kind = judge(request, nowNs);

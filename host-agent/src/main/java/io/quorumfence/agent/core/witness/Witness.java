@@ -128,11 +128,6 @@ public final class Witness {
         }
     }
 
-    /** Gives a second opinion; {@code confirmedDead} is as for {@link Fitness}. */
-    public void opinion(OpinionAsked asked, boolean confirmedDead, long nowNs, Out out) {
-        opinion(asked, confirmedDead, false, nowNs, out);
-    }
-
     /** The same, and tells the claimer whether this host distrusts the suspect's fence device. */
     public void opinion(OpinionAsked asked, boolean confirmedDead, boolean distrustsDevice, long nowNs, Out out) {
         out.command(new ReplyCommand.ReplyOpinion(
@@ -351,11 +346,6 @@ public final class Witness {
 
     public boolean hasPromised(FenceToken token) {
         return bound.containsKey(token);
-    }
-
-    /** Whether a request for a promise waits for a newer record. */
-    public boolean isWaiting() {
-        return !waiting.isEmpty();
     }
 
     /**

@@ -50,11 +50,6 @@ public final class AlertDelivery implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx(LoopOptions.small());
     private final Map<AlertChannel, ExecutorService> channels = new LinkedHashMap<>();
 
-    /** @param inbox takes observations on any thread; must not block */
-    public AlertDelivery(AlertSpec spec, MeterRegistry meters, Consumer<Observation> inbox, LongSupplier clockNs) {
-        this(spec, VmNames.NONE, meters, inbox, clockNs);
-    }
-
     public AlertDelivery(
             AlertSpec spec, VmNames names, MeterRegistry meters, Consumer<Observation> inbox, LongSupplier clockNs) {
         this.spec = spec;
@@ -76,11 +71,6 @@ public final class AlertDelivery implements AutoCloseable {
 
     private void add(AlertChannel channel) {
         channels.put(channel, Threads.serial("alert-" + channel.name(), PENDING_MAX - 1));
-    }
-
-    /** Whether anybody is told. */
-    public boolean hasReceiver() {
-        return !channels.isEmpty();
     }
 
     public void deliver(DeliverAlert alert) {

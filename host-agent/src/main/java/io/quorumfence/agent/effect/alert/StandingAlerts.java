@@ -19,10 +19,6 @@ public final class StandingAlerts {
     private final VmNames names;
     private final Map<String, Set<AlertSubject>> standing = new ConcurrentHashMap<>();
 
-    public StandingAlerts(MeterRegistry meters) {
-        this(meters, VmNames.NONE);
-    }
-
     public StandingAlerts(MeterRegistry meters, VmNames names) {
         this.meters = meters;
         this.names = names;

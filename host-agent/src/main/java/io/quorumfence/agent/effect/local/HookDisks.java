@@ -6,16 +6,6 @@ import java.util.Optional;
 
 /** Compares the disks of a VM that libvirt starts with those of other VMs. The hook's threads call it. */
 public interface HookDisks {
-    /** For an agent without a catalog. */
-    HookDisks UNCHECKED = new HookDisks() {
-        @Override
-        public Optional<String> refusal(VmId vm, boolean incoming, Start start) {
-            return Optional.empty();
-        }
-
-        @Override
-        public void released(VmId vm) {}
-    };
 
     /** What the waiting hook can tell. Calls block until its deadline at most. */
     interface Start {

@@ -77,46 +77,9 @@ public final class HookServer implements AutoCloseable {
     /**
      * @param run on tmpfs
      * @param file on the local disk: what the hook has to know while no agent runs, in the next boot too
+     * @param guard may refuse a start before the core hears of it and after the core admits it; may block
+     * @param extraNs what slow storage adds to the deadline now; must not block
      */
-    public HookServer(Path run, Path file, Hook hook, Consumer<Observation> inbox, LongSupplier nowNs) {
-        this(run, file, hook, inbox, asked -> Optional.empty(), nowNs);
-    }
-
-    /** @param guard may refuse a start before the core hears of it and after the core admits it; may block */
-    public HookServer(
-            Path run,
-            Path file,
-            Hook hook,
-            Consumer<Observation> inbox,
-            Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard,
-            LongSupplier nowNs) {
-        this(run, file, hook, inbox, guard, () -> 0, nowNs);
-    }
-
-    /** @param extraNs what slow storage adds to the deadline now; must not block */
-    public HookServer(
-            Path run,
-            Path file,
-            Hook hook,
-            Consumer<Observation> inbox,
-            Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard,
-            LongSupplier extraNs,
-            LongSupplier nowNs) {
-        this(run, file, hook, inbox, guard, HookDisks.UNCHECKED, extraNs, nowNs);
-    }
-
-    public HookServer(
-            Path run,
-            Path file,
-            Hook hook,
-            Consumer<Observation> inbox,
-            Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard,
-            HookDisks disks,
-            LongSupplier extraNs,
-            LongSupplier nowNs) {
-        this(run, file, hook, inbox, guard, disks, extraNs, new ReplyRouter(Long.MIN_VALUE), nowNs);
-    }
-
     public HookServer(
             Path run,
             Path file,
@@ -139,11 +102,6 @@ public final class HookServer implements AutoCloseable {
         released = new ReleaseNotes(run.resolve(RELEASED), nowNs);
     }
 
-    /** Takes the replies for which a hook waits, and passes the others on. */
-    public Consumer<ReplyCommand> before(Consumer<ReplyCommand> others) {
-        return reply -> replies.deliver(reply, others);
-    }
-
     /** What was answered so far. */
     public HookAnswers.Sum answers() {
         return answers.sum();
@@ -152,11 +110,6 @@ public final class HookServer implements AutoCloseable {
     /** Returns at once. The disk and the socket are waited for aside. */
     public void start() {
         Threads.start("hook", this::serve);
-    }
-
-    /** Hands the core's answer to the hook that waits for it; one that comes too late is dropped. */
-    public void accept(ReplyCommand reply) {
-        replies.deliver(reply);
     }
 
     @Override

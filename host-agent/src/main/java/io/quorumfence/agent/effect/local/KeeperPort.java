@@ -30,10 +30,8 @@ public final class KeeperPort {
     private final NanoClock clock;
     private final KeeperPage page;
     private final KeeperStarter starter;
-    private final KeeperWords recovered;
     private final long staleNs;
     private long lastStartNs;
-    private boolean stopping;
     private boolean leadAsked;
     private WatchdogMeasurement measured = WatchdogMeasurement.NONE;
 
@@ -42,7 +40,6 @@ public final class KeeperPort {
         this.clock = clock;
         this.page = page;
         this.starter = starter;
-        this.recovered = page.read();
         long periodNs = Math.min(spec.timeout().toNanos() / 4, MAX_PERIOD_NS);
         this.staleNs = Math.max(STALE_FLOOR_NS, 4 * periodNs);
         this.lastStartNs = clock.nowNs() - RESTART_PAUSE_NS;
@@ -87,11 +84,6 @@ public final class KeeperPort {
         measured = measurement;
     }
 
-    /** What an earlier agent of this boot left, as it stood when the page was opened. */
-    public KeeperWords recovered() {
-        return recovered;
-    }
-
     /** What stands there now, for status and metrics. */
     public KeeperWords words() {
         return page.read();
@@ -100,12 +92,9 @@ public final class KeeperPort {
     /**
      * Moves the expiry. A command of an earlier incarnation is dropped: the expiry then stays where it is and passes,
      * which is the safe end.
+     *
+     * @param current the stand-in's renewals may change it while this thread stalls at any point of the call
      */
-    public void setExpiry(SetExpiry command) {
-        setExpiry(() -> command);
-    }
-
-    /** For a command that the stand-in's renewals may change while this thread stalls at any point of the call. */
     void setExpiry(Supplier<SetExpiry> current) {
         SetExpiry command = current.get();
         long counter = page.load(KeeperPage.COUNTER);
@@ -187,18 +176,9 @@ public final class KeeperPort {
         return words.keeperPid() != 0 && clock.nowNs() - words.tickNs() <= staleNs;
     }
 
-    /**
-     * Asks the keeper to disarm the watchdog in order and to end; it obeys only while no expiry stands and nothing is
-     * latched. For an orderly shutdown of a host without protected VMs.
-     */
-    public void requestStop() {
-        stopping = true;
-        page.store(KeeperPage.STOP_REQUEST, 1);
-    }
-
     private void startIfDead(KeeperWords words) {
         long nowNs = clock.nowNs();
-        if (stopping || isAlive(words) || nowNs - lastStartNs < RESTART_PAUSE_NS) {
+        if (isAlive(words) || nowNs - lastStartNs < RESTART_PAUSE_NS) {
             return;
         }
         // Opening a watchdog feeds it. Past the expiry that would put off a reset which others already count on.

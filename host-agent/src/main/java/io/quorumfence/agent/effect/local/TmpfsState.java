@@ -140,11 +140,6 @@ public final class TmpfsState implements AutoCloseable {
                 && (words.counter() != life.get().counter() || words.expiryNs() != LocalCommand.NO_EXPIRY);
     }
 
-    /** The incarnation that stands in the run directory, if one does. Safe from any thread. */
-    public Optional<Incarnation> life() {
-        return life;
-    }
-
     public void storeIncarnation(StoreIncarnation command) {
         submit(() -> writeLife(command), stored -> {});
     }

@@ -26,15 +26,6 @@ public record PowerSpec(
         Duration timeout,
         Duration every,
         Optional<Duration> offWindow) {
-    public PowerSpec(
-            Path program,
-            Path agents,
-            Path run,
-            Map<HostId, List<List<PowerDevice>>> levels,
-            Duration timeout,
-            Duration every) {
-        this(program, agents, run, levels, timeout, every, Optional.empty());
-    }
 
     public PowerSpec {
         levels = Map.copyOf(levels);

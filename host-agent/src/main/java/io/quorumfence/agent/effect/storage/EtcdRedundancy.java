@@ -116,8 +116,4 @@ public final class EtcdRedundancy {
         }
         return ids;
     }
-
-    void close() {
-        client.close();
-    }
 }

@@ -133,22 +133,6 @@ public final class Disks {
         return LibRbd.check(image, ceph, key, programs);
     }
 
-    /**
-     * Makes a disk that is {@link ReadResult#FROZEN} fail the requests that it holds. Blocks. Kill its VM first,
-     * because a request can also succeed, and the resync then discards that write.
-     *
-     * @deprecated The agent never calls it, because the fence helper demotes a resource after its kill.
-     */
-    @Deprecated
-    public void failRequests(String path) throws IOException {
-        DrbdDevice.failRequests(Identities.read().locate(path), programs);
-    }
-
-    /** Blocks, but does not touch the disk. */
-    public List<Advice> advice(Identities host, String path, CellConfig cell) {
-        return advice(host, List.of(path), cell);
-    }
-
     /** The same for many disks, with each advice once. */
     public List<Advice> advice(Identities host, List<String> paths, CellConfig cell) {
         List<Advice> all = new ArrayList<>();

@@ -8,12 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A DRBD volume. It is never opened, because that can prevent a promotion on another host. */
 final class DrbdDevice implements StorageKind {
-    private static final Logger LOG = LoggerFactory.getLogger(DrbdDevice.class);
     private static final String LINK = "S:drbd/by-res/";
     private static final DiskAnswer NOT_SHOWN = new DiskAnswer(ReadResult.UNKNOWN, "drbdsetup does not show its state");
 
@@ -71,17 +68,6 @@ final class DrbdDevice implements StorageKind {
 
     private static String version(List<Disk> disks) {
         return Disk.text(disks.get(0).host().root().resolve("sys/module/drbd/version"));
-    }
-
-    /** Makes a frozen volume fail the requests that it holds. Looks again first, because the quorum may be back. */
-    static void failRequests(Disk disk, DiskPrograms programs) {
-        String minor = DrbdStatus.minor(disk.path()).orElse("");
-        DrbdStatus status = status(programs);
-        if (status.of(minor) == ReadResult.FROZEN) {
-            String resource = status.resourceOf(minor).orElseThrow();
-            LOG.warn("Demoting a DRBD resource without quorum, so that its writes fail. resource={}", resource);
-            programs.output("qf-drbd-demote", resource);
-        }
     }
 
     private static DrbdStatus status(DiskPrograms programs) {

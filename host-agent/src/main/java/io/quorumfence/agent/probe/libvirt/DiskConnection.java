@@ -6,9 +6,7 @@ import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * What the disk watch asks of libvirt. Calls block. One thread makes all but {@link #resume} and {@link #secret}, which
@@ -30,18 +28,10 @@ public final class DiskConnection implements AutoCloseable {
         default void connected() {}
     }
 
-    /** An active domain; {@code id} differs for each start. */
-    public record Active(int id, boolean isPaused, boolean isPausedForError) {}
-
     private final String uri;
     private final HostVms vms;
     private final Libvirt storage;
     private volatile boolean isAlive;
-
-    /** Connects at the first call, and again after an error. */
-    public DiskConnection(String uri, Events events) {
-        this(uri, new HostVms(uri), events);
-    }
 
     /** The same, with a view that others share. */
     public DiskConnection(String uri, HostVms vms, Events events) {
@@ -59,40 +49,9 @@ public final class DiskConnection implements AutoCloseable {
                 events::changed);
     }
 
-    /** Connects at once. */
-    public static DiskConnection open(String uri, Events events) throws IOException {
-        DiskConnection open = new DiskConnection(uri, events);
-        open.vms.look();
-        return open;
-    }
-
     /** False once the daemon has closed the connection. Does not call the daemon. */
     public boolean isAlive() {
         return isAlive;
-    }
-
-    /** One call to the daemon. */
-    public Map<VmId, Active> list() throws IOException {
-        return vms.look().vms().values().stream()
-                .filter(HostVms.Vm::isActive)
-                .map(HostVms.Vm::status)
-                .collect(Collectors.toMap(
-                        DomainStatus::vm,
-                        one -> new Active(
-                                one.id(),
-                                one.state() == DomainStatus.State.PAUSED,
-                                one.isPaused(DomainStatus.BY_IO_ERROR))));
-    }
-
-    /** The live definition; empty if it cannot be read, as when the VM has ended. */
-    public Optional<String> xml(VmId vm) {
-        try {
-            return Optional.ofNullable(vms.recent().vms().get(vm))
-                    .map(HostVms.Vm::xml)
-                    .filter(xml -> !xml.isEmpty());
-        } catch (IOException e) {
-            return Optional.empty();
-        }
     }
 
     /** The path of a pool's volume; empty if libvirt does not tell it. */

@@ -41,7 +41,7 @@ public final class VmWatch implements AutoCloseable {
     private final VmMerge merge = new VmMerge();
     private final List<Round> open = new ArrayList<>();
     private Map<VmId, VmTraits> traits = Map.of();
-    private volatile String note = "";
+    volatile String note = "";
 
     private VmWatch(VmWatchSpec spec, Consumer<Observation> sink) {
         this.sink = sink;
@@ -72,11 +72,6 @@ public final class VmWatch implements AutoCloseable {
     /** Answers by VmsListed with the same question, from sources asked after this call. Returns at once. */
     public void list(ListVms command) {
         execute(() -> begin(command.question()));
-    }
-
-    /** One line on what keeps the list from being complete; empty when nothing does. */
-    public String note() {
-        return note;
     }
 
     @Override

@@ -92,10 +92,6 @@ public record Bundle(
         return new Bundle(vms, List.of(), List.of(), null);
     }
 
-    public static Bundle of(Catalog.Sync sync) {
-        return new Bundle(List.of(), List.of(), List.of(), sync);
-    }
-
     public static Bundle of(VmOrigin origin) {
         return new Bundle(List.of(), List.of(), List.of(), null, List.of(origin));
     }

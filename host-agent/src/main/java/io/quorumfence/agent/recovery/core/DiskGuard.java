@@ -112,15 +112,6 @@ public final class DiskGuard {
                 .toList();
     }
 
-    /**
-     * Why the start must be refused. If there is no reason, the images count as this VM's from now on.
-     *
-     * @param present the images that {@link #localRivals} have now, where that is known
-     */
-    public Optional<String> admit(Request request, Map<VmId, List<Part>> present, Scan.Cell cell, long nowNs) {
-        return admit(request, present, List.of(), cell, nowNs);
-    }
-
     /** @param changed what this host and {@link #peersToAsk} have told since the start began */
     public Optional<String> admit(
             Request request, Map<VmId, List<Part>> present, List<ChangedVm> changed, Scan.Cell cell, long nowNs) {

@@ -74,7 +74,9 @@ public final class HostCatalog {
 
     private long savedUpTo;
 
+    /** Not final, because the simulator lowers it. */
     private int tombstones = TOMBSTONES;
+
     private long forgetNs = Long.MIN_VALUE;
 
     HostCatalog(HostId self, List<HostId> peers) {
@@ -130,11 +132,6 @@ public final class HostCatalog {
     void forgetStopped(long nowNs) {
         stopped.keySet().removeIf(vm -> nowNs - stoppedSinceNs.computeIfAbsent(vm, id -> nowNs) > STOPPED_NS);
         stoppedSinceNs.keySet().retainAll(stopped.keySet());
-    }
-
-    /** How many deleted VMs this host remembers. The simulator lowers it. */
-    public void keepTombstones(int count) {
-        tombstones = count;
     }
 
     /** @param isDefinedHere without its tombstone, such a definition would pass for a new VM */

@@ -198,16 +198,6 @@ public final class RecoveryCore {
         return names;
     }
 
-    /** The VM's parts as this host last published them, perhaps under an earlier agent. */
-    public List<Part> publishedParts(VmId vm) {
-        return publishedParts(vm, List.of());
-    }
-
-    /** The same, or another host's if the VM now writes one of their backing files: it has left the overlays. */
-    public List<Part> publishedParts(VmId vm, List<Part> now) {
-        return publishedParts(catalog.entries().vm(vm), self, now);
-    }
-
     /** The same, from the VM's entry. */
     public static List<Part> publishedParts(Optional<VmEntry> entry, HostId self, List<Part> now) {
         List<String> disks = now.stream()
@@ -229,11 +219,6 @@ public final class RecoveryCore {
                 .map(Bundle.Vm::definition)
                 .map(definition -> definition.extrasOrNone().firmware())
                 .orElse(List.of());
-    }
-
-    /** The files that the catalog still attributes to a backup job of the VM, on whichever host that ran. */
-    public List<String> publishedBackupFiles(VmId vm) {
-        return backupFiles(catalog.entries().vm(vm));
     }
 
     /** The same, from the VM's entry. */
@@ -421,11 +406,6 @@ public final class RecoveryCore {
                 && cellShutdown.binding().observe(cell);
     }
 
-    /** Why the hook must refuse a start of the VM that recovery did not order. */
-    public Optional<String> startRefusal(VmId vm, Scan.Cell cell) {
-        return startRefusal(vm, false, cell);
-    }
-
     /** The same for a start that may be a migration. That brings its own disks, which a spare copy then gets. */
     public Optional<String> startRefusal(VmId vm, boolean incoming, Scan.Cell cell) {
         boolean isSpare = stored.find(vm)
@@ -451,11 +431,6 @@ public final class RecoveryCore {
                 .orElse(List.of());
     }
 
-    /** The parts of all VMs that this host may be asked to take. */
-    public List<Part> parts() {
-        return parts(catalog.entries().wanted());
-    }
-
     private static List<Part> parts(List<VmEntry> vms) {
         return vms.stream()
                 .map(VmEntry::machine)
@@ -479,10 +454,6 @@ public final class RecoveryCore {
                 })
                 .distinct()
                 .toList();
-    }
-
-    public RecoveryCalls.Survey survey(Function<Part, Part.Sight> sights, long nowNs) {
-        return survey(findings(surveyed(), sights), nowNs);
     }
 
     public RecoveryCalls.Survey survey(List<RecoveryCalls.Finding> findings, long nowNs) {

@@ -17,11 +17,7 @@ public sealed interface StartStep {
      * @param proof the fence claim on which the permit rests. The VM's last host has made no image since
      */
     record Check(List<Part> parts, List<Machine.Leftover> leftovers, Set<String> known, Optional<FenceToken> proof)
-            implements StartStep {
-        public Check(List<Part> parts, List<Machine.Leftover> leftovers, Set<String> known) {
-            this(parts, leftovers, known, Optional.empty());
-        }
-    }
+            implements StartStep {}
 
     /** Ask the agent's fencing core to redeem the permit, after a pause. */
     record Redeem(long afterNs) implements StartStep {}

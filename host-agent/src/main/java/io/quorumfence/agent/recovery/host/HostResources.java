@@ -56,14 +56,6 @@ public final class HostResources {
     private volatile Map<String, Optional<Place>> places = Map.of();
     private volatile Identities identities = new Identities(new Mounts(List.of()));
 
-    /** Memory in MiB. Free huge pages count as available. */
-    public record Memory(long totalMiB, long availableMiB) {}
-
-    /** @param threads must give each task a thread */
-    public HostResources(Executor threads) {
-        this(threads, () -> {});
-    }
-
     /** @param changed called when something has been identified for the first time */
     public HostResources(Executor threads, Runnable changed) {
         this(threads, changed, new Disks());
@@ -97,11 +89,6 @@ public final class HostResources {
 
     public Disks disks() {
         return disks;
-    }
-
-    public static Memory memory() throws IOException {
-        MemoryReading now = MemoryReading.ofHost();
-        return new Memory(now.totalMiB(), now.availableMiB());
     }
 
     /** Whether only {@link Hypervisor.Session#locate} can find it. */
@@ -220,11 +207,6 @@ public final class HostResources {
         Map<String, MountProbe> known = probeOfPath;
         return path(need)
                 .filter(path -> !known.containsKey(path) || !known.get(path).covers(path));
-    }
-
-    /** Begins to look for these needs. */
-    public void probe(Set<String> needs, Set<String> ofHypervisor) throws IOException {
-        probe(needs, ofHypervisor, Map.of(), false, true);
     }
 
     /**

@@ -100,16 +100,6 @@ public interface Hypervisor {
                 boolean resumes) {
             this(vm, definition, stored, keepsStored, keepsFirmware, ejected, resumes, true);
         }
-
-        public Launch(
-                VmId vm,
-                Definition definition,
-                String stored,
-                boolean keepsStored,
-                boolean keepsFirmware,
-                Set<String> ejected) {
-            this(vm, definition, stored, keepsStored, keepsFirmware, ejected, false);
-        }
     }
 
     /**
@@ -323,11 +313,6 @@ public interface Hypervisor {
     /** Stands for all resources of this need's kind while the hypervisor cannot list them. */
     static String unknown(String need) {
         return "unknown " + need.split(" ", 2)[0];
-    }
-
-    /** Whether an enforcing hook checks the starts of other software. */
-    default boolean gatesEveryStart() {
-        return false;
     }
 
     /** Whether a hook other than ours runs before each start, and may make a bridge or volume for it. */

@@ -45,12 +45,7 @@ public final class LibvirtGuests implements GuestAccess {
     private final Libvirt networkDriver;
     private final Map<VmId, String> events = new ConcurrentHashMap<>();
 
-    /** Connects at the first call. */
-    public LibvirtGuests(String uri) {
-        this(uri, new HostVms(uri));
-    }
-
-    LibvirtGuests(String uri, HostVms vms) {
+    public LibvirtGuests(String uri, HostVms vms) {
         this.vms = vms;
         vms.listen(client -> client.onLifecycle(this::onEvent), () -> {});
         guests = new Libvirt(uri);

@@ -94,23 +94,6 @@ public final class LibvirtHypervisor implements Hypervisor {
         }
     }
 
-    /** Without a key, so UEFI variables and TPM state tie a VM to its host. */
-    public LibvirtHypervisor(String uri, boolean hookEnforces, Runnable changed) {
-        this(uri, () -> hookEnforces, changed, Path.of("/var/lib/quorumfence/vm-catalog/backup"), List.of());
-    }
-
-    /**
-     * Connects at the first call.
-     *
-     * @param changed called on another thread when a domain has started, ended or changed
-     * @param backups the directory for definitions that recovery removes
-     * @param keys the first one encrypts firmware state, and all of them decrypt it
-     */
-    public LibvirtHypervisor(
-            String uri, BooleanSupplier hookEnforces, Runnable changed, Path backups, List<byte[]> keys) {
-        this(uri, new HostVms(uri), hookEnforces, changed, backups, keys);
-    }
-
     /** The same, with a view that others share. */
     public LibvirtHypervisor(
             String uri, HostVms vms, BooleanSupplier hookEnforces, Runnable changed, Path backups, List<byte[]> keys) {
@@ -287,11 +270,6 @@ public final class LibvirtHypervisor implements Hypervisor {
     @Override
     public Optional<MigrationAccess> migrations() {
         return Optional.of(new LibvirtMigrations(uri));
-    }
-
-    @Override
-    public boolean gatesEveryStart() {
-        return hookEnforces.getAsBoolean();
     }
 
     @Override

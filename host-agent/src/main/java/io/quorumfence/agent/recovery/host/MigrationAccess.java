@@ -23,10 +23,6 @@ public interface MigrationAccess {
     /** Returns before the migration has ended. */
     void abort(VmId vm) throws IOException;
 
-    /** @deprecated qemu's monitor hangs when this is needed, so the agent closes the connections from outside */
-    @Deprecated
-    void disconnect(VmId vm) throws IOException;
-
     /** The memory that the VM's process has used so far. Does not ask libvirt. */
     Optional<Long> usedMiB(String name);
 

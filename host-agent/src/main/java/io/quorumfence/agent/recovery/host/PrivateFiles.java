@@ -9,15 +9,7 @@ import java.nio.file.Path;
 public final class PrivateFiles {
     private PrivateFiles() {}
 
-    public static Path directory(Path directory) throws IOException {
-        return DurableFiles.privateDirectory(directory);
-    }
-
     public static Path write(Path file, byte[] content) throws IOException {
         return DurableFiles.write(file, new ByteArrayInputStream(content), DurableFiles.PRIVATE);
-    }
-
-    public static void force(Path path) throws IOException {
-        DurableFiles.force(path);
     }
 }

@@ -44,12 +44,6 @@ public final class StartCheck {
         this.resources = resources;
     }
 
-    /** @param known the needs of images that are accounted for */
-    public Result run(Hypervisor hypervisor, List<Part> parts, List<Machine.Leftover> leftovers, Set<String> known)
-            throws IOException {
-        return run(hypervisor, parts, leftovers, known, Optional.empty());
-    }
-
     /** @param proof the fence claim that has proven the VM's host gone. Its VMs share one search for overlays */
     public Result run(
             Hypervisor hypervisor,

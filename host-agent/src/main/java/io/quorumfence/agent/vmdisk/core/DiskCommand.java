@@ -17,10 +17,6 @@ public sealed interface DiskCommand {
     /** Resume this run of the VM, if it is still paused for an I/O error. */
     record Resume(VmId vm, long run) implements DiskCommand {}
 
-    /** @deprecated The core never gives it, because the fence helper demotes a resource after its kill. */
-    @Deprecated
-    record FailRequests(List<DiskSource> sources) implements DiskCommand {}
-
     record AskPeer(HostId peer, DiskCalls.Question question) implements DiskCommand {}
 
     /** Ask the peer whether this host may reset itself now. */

@@ -88,11 +88,6 @@ public final class DiskCore {
         }
     }
 
-    /** Answers a peer at once. */
-    public DiskCalls.Answer answer(DiskCalls.Question question, DiskFacts agent, long availableMiB, long nowNs) {
-        return answer(question, agent, new MemorySight(availableMiB, null, Map.of(), name -> 0), nowNs);
-    }
-
     /** The same on a host that may have huge pages. */
     public DiskCalls.Answer answer(DiskCalls.Question question, DiskFacts agent, MemorySight memory, long nowNs) {
         return offers.answer(question, agent.takesVms(), memory, nowNs);

@@ -16,9 +16,6 @@ import java.util.stream.Stream;
  * @param resetsHost whether the host resets itself when the disks of all its VMs have hung for that long
  */
 public record DiskSettings(CellConfig cell, Optional<Duration> lostAfter, boolean resetsHost) {
-    public DiskSettings(CellConfig cell, Optional<Duration> lostAfter) {
-        this(cell, lostAfter, false);
-    }
 
     HostId self() {
         return cell.host();

@@ -14,9 +14,4 @@ import java.util.function.Predicate;
  * @param commitLimitMiB what the configured memory of this host's VMs may add up to
  */
 public record DiskSight(
-        DiskFacts agent, BiPredicate<VmId, HostId> mayRestartOn, Predicate<VmId> hasLeft, long commitLimitMiB) {
-    /** Without a catalog and without a limit. */
-    public DiskSight(DiskFacts agent, BiPredicate<VmId, HostId> mayRestartOn) {
-        this(agent, mayRestartOn, vm -> false, Long.MAX_VALUE);
-    }
-}
+        DiskFacts agent, BiPredicate<VmId, HostId> mayRestartOn, Predicate<VmId> hasLeft, long commitLimitMiB) {}

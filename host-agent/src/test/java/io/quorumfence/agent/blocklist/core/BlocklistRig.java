@@ -42,8 +42,12 @@ final class BlocklistRig {
     final List<Observation> core = new ArrayList<>();
 
     final List<ReplyCommand> callers = new ArrayList<>();
-    final BlocklistCore guard =
-            new BlocklistCore(H1, Map.of(H1, List.of(OWN), H2, List.of(PEER, PEER_SECOND)), Duration.ofSeconds(10), 0);
+    final BlocklistCore guard = new BlocklistCore(
+            H1,
+            Map.of(H1, List.of(OWN), H2, List.of(PEER, PEER_SECOND)),
+            Duration.ofSeconds(10),
+            new BlocklistCore.Options(false, false),
+            0);
     CellRecord known = record(1);
     /** What a read of the record finds, if that is newer. */
     @Nullable
@@ -122,15 +126,20 @@ final class BlocklistRig {
 
     /** The code with which a start would be refused; empty if it may go on. */
     String refusal() {
-        return guard.watch().ofStart(sight()).map(BlocklistRules.Refusal::code).orElse("");
+        return guard.watch.ofStart(sight()).map(BlocklistRules.Refusal::code).orElse("");
     }
 
     String whyNoPermit() {
-        return guard.watch().ofPermit(sight()).orElseThrow().detail();
+        return guard.watch.ofPermit(sight()).orElseThrow().detail();
     }
 
     private AgentSight sight() {
-        return new AgentSight(Optional.of(known), joined, between, renews && joined != 0 ? nowNs : -1);
+        return new AgentSight(
+                Optional.of(known),
+                joined,
+                between,
+                renews && joined != 0 ? nowNs : -1,
+                new AgentSight.Suspects(Set.of(), Map.of()));
     }
 
     void take(BlocklistInput input) {

@@ -16,10 +16,12 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.record.Ballot;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.BlockWrite;
 import io.quorumfence.wire.HeaderCodec;
 import io.quorumfence.wire.HeaderRead;
 import io.quorumfence.wire.Layout;
+import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StorageBlocks;
 import io.quorumfence.wire.StorageHeader;
@@ -113,7 +115,7 @@ class RecordCommandTest {
 
     private StorageHeader header(String storage) throws IOException {
         byte[] pair = Arrays.copyOf(Files.readAllBytes(file(storage)), Layout.PAIR);
-        return ((HeaderRead.Found) new HeaderCodec(MacKeys.ofHex(KEY)).open(ByteBuffer.wrap(pair))).header();
+        return ((HeaderRead.Found) new HeaderCodec(MacKeys.of(MacKey.ofHex(KEY))).open(ByteBuffer.wrap(pair))).header();
     }
 
     private static CellRecord record(long version, Exemption... exemptions) {
@@ -149,10 +151,10 @@ class RecordCommandTest {
     }
 
     private void write(String storage, int host, BallotBlock block) throws IOException {
-        StorageBlocks blocks = new StorageBlocks(MacKeys.ofHex(KEY), header(storage));
+        StorageBlocks blocks = new StorageBlocks(MacKeys.of(MacKey.ofHex(KEY)), header(storage));
         for (int copy = 0; copy < Layout.COPIES; copy++) {
             BlockWrite write =
-                    blocks.sealBallot(host, copy, 100 + block.decided().version(), block);
+                    blocks.sealBallot(host, copy, 100 + block.decided().version(), new Ballots(blocks).pack(block));
             poke(storage, write.offset(), write.bytes());
         }
     }
@@ -281,7 +283,7 @@ class RecordCommandTest {
         long next = s3.initEpoch() + 1;
         StorageHeader later = new StorageHeader(
                 s3.cell(), s3.storage(), next, s3.cellEpoch(), s3.layout(), s3.created(), s3.firstNumber(), true);
-        for (BlockWrite copy : new HeaderCodec(MacKeys.ofHex(KEY)).seal(later)) {
+        for (BlockWrite copy : new HeaderCodec(MacKeys.of(MacKey.ofHex(KEY))).seal(later)) {
             poke("s3", copy.offset(), copy.bytes());
         }
         decide("s3", 5);

@@ -11,6 +11,7 @@ import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.Terms;
 import io.quorumfence.model.VmList;
 import io.quorumfence.model.WatchdogKind;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +52,6 @@ class SightingTest {
 
     private static Beat beat(Incarnation life, HostPhase phase, long sequence) {
         Terms terms = new Terms(SelfFenceAction.STOP_VMS, 6, 1, 2, WatchdogKind.DEVICE, true, 2, 3);
-        return new Beat(new HostId("h1"), life, phase, sequence, 1, 1, 1, terms, VmList.UNKNOWN);
+        return new Beat(new HostId("h1"), life, phase, sequence, 1, 1, 1, terms, VmList.UNKNOWN, Optional.empty());
     }
 }

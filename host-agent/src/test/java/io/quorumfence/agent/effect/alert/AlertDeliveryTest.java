@@ -31,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real receivers: an HTTP server that answers, errs or says nothing, and programs. */
 class AlertDeliveryTest {
-    private static final DeliverAlert ALERT = new DeliverAlert("no-lease", "host h1 holds no live lease", true);
+    private static final DeliverAlert ALERT =
+            new DeliverAlert("no-lease", "host h1 holds no live lease", true, AlertSubject.CELL);
     private static final int SILENT = 0;
 
     private record Got(JsonObject body, String authorization, String uri) {}
@@ -73,7 +74,7 @@ class AlertDeliveryTest {
 
     private AlertDelivery delivery(Optional<URI> url, Optional<Path> token, List<String> command, Duration retryFor) {
         AlertSpec spec = new AlertSpec("c1", "h1", url, token, command, timeout, retryFor, Duration.ofMillis(20));
-        return new AlertDelivery(spec, meters, seen::add, System::nanoTime);
+        return new AlertDelivery(spec, vm -> Optional.empty(), meters, seen::add, System::nanoTime);
     }
 
     private AlertDelivered next() throws InterruptedException {

@@ -20,7 +20,7 @@ class AlertRegistryTest {
     @Test
     void listsTheAlertsOfAllSourcesWithSubjectAndNames() {
         AlertRegistry registry = new AlertRegistry(vm -> vm.equals(WEB) ? Optional.of("web") : Optional.empty());
-        registry.register(() -> List.of(new Alert("recovery-held", "db is held", 5L)));
+        registry.register(() -> List.of(new Alert("recovery-held", "db is held", 5L, null, null)));
         AlertSubject subject = AlertSubject.of(new HostId("h1"), List.of(WEB, UNKNOWN));
 
         assertThat(registry.with(List.of(Alert.of("vm-disk-cached", "VM " + WEB + " is cached.", subject))))

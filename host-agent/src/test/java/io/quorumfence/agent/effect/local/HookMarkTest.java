@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.VmId;
@@ -12,6 +13,7 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +27,7 @@ import org.xml.sax.InputSource;
 
 /** Where the real hook puts the ticket into the definition of a VM that comes, and where it looks for it. */
 class HookMarkTest {
+    private final ReplyRouter replies = new ReplyRouter(Long.MIN_VALUE);
     private static final VmId VM = VmId.of("5f000000-0000-4000-8000-00000000abcd");
     private static final String MARK = mark(17);
     private static final String STALE = mark(3);
@@ -77,7 +80,16 @@ class HookMarkTest {
     @BeforeEach
     void serve() {
         Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(30));
-        server = new HookServer(dir, dir.resolve("hook"), hook, this::admit, System::nanoTime);
+        server = new HookServer(
+                dir,
+                dir.resolve("hook"),
+                hook,
+                this::admit,
+                asked -> Optional.empty(),
+                HookSocket.ANY_DISKS,
+                () -> 0,
+                replies,
+                System::nanoTime);
         server.start();
         HookSocket.await(dir);
         Await.until("the mode is set", () -> Files.exists(dir.resolve("hook")));
@@ -92,7 +104,7 @@ class HookMarkTest {
     private void admit(Observation observation) {
         if (observation instanceof RequestObservation asked) {
             reservation = asked instanceof RequestObservation.ArrivalAsked arrival ? arrival.reservation() : 0;
-            server.accept(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
+            replies.deliver(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
         }
     }
 

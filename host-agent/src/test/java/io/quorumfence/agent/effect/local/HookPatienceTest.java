@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.VmId;
@@ -37,6 +38,7 @@ class HookPatienceTest {
     @TempDir
     private Path dir;
 
+    private final ReplyRouter replies = new ReplyRouter(Long.MIN_VALUE);
     private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
 
     private HookServer serve(long extraS) {
@@ -46,7 +48,9 @@ class HookPatienceTest {
                 new Hook(HookMode.ENFORCE, deadline),
                 seen::add,
                 asked -> Optional.empty(),
+                HookSocket.ANY_DISKS,
                 () -> TimeUnit.SECONDS.toNanos(extraS),
+                replies,
                 System::nanoTime);
         server.start();
         HookSocket.await(dir);
@@ -86,7 +90,7 @@ class HookPatienceTest {
             assertThat(hook.waitFor(3, TimeUnit.SECONDS))
                     .as("ended by its deadline")
                     .isFalse();
-            server.accept(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
+            replies.deliver(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
             assertThat(hook.waitFor()).isZero();
         }
     }
@@ -111,7 +115,7 @@ class HookPatienceTest {
             StartAsked asked = (StartAsked) Await.next(seen);
 
             assertThat(seen.poll(300, TimeUnit.MILLISECONDS)).isNull();
-            server.accept(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
+            replies.deliver(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
             assertThat(read(hook)).isEqualTo("allow 50");
         }
     }

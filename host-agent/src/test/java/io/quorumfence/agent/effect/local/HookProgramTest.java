@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.VmId;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -43,6 +45,7 @@ class HookProgramTest {
     @TempDir
     private Path dir;
 
+    private final ReplyRouter replies = new ReplyRouter(Long.MIN_VALUE);
     private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
     private Function<RequestObservation, ReplyCommand> core =
             asked -> new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50);
@@ -63,7 +66,16 @@ class HookProgramTest {
     }
 
     private HookServer server(HookMode mode) {
-        return new HookServer(dir, dir.resolve("hook"), new Hook(mode, deadline), this::inbox, System::nanoTime);
+        return new HookServer(
+                dir,
+                dir.resolve("hook"),
+                new Hook(mode, deadline),
+                this::inbox,
+                asked -> Optional.empty(),
+                HookSocket.ANY_DISKS,
+                () -> 0,
+                replies,
+                System::nanoTime);
     }
 
     private void inbox(Observation observation) {
@@ -71,7 +83,7 @@ class HookProgramTest {
         if (observation instanceof RequestObservation asked) {
             ReplyCommand reply = core.apply(asked);
             if (reply != null) {
-                server.accept(reply);
+                replies.deliver(reply);
             }
         }
     }

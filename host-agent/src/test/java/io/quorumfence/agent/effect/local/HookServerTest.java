@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.VmId;
@@ -18,6 +19,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Its file and its socket, and what stands in their way. An enforcing host starts no VM without them. */
 class HookServerTest {
+    private final ReplyRouter replies = new ReplyRouter(Long.MIN_VALUE);
     private static final FileTime OLD = FileTime.fromMillis(1_000);
 
     @TempDir
@@ -53,7 +56,16 @@ class HookServerTest {
 
     private HookServer next(Consumer<Observation> inbox) {
         Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(30));
-        return new HookServer(dir, file, hook, inbox, System::nanoTime);
+        return new HookServer(
+                dir,
+                file,
+                hook,
+                inbox,
+                asked -> Optional.empty(),
+                HookSocket.ANY_DISKS,
+                () -> 0,
+                replies,
+                System::nanoTime);
     }
 
     @Test

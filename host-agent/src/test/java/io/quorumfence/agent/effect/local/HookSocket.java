@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
@@ -7,6 +8,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 
 /** Waits for a {@link HookServer}. Its socket file appears before it accepts connections. */
 final class HookSocket {
@@ -33,4 +35,15 @@ final class HookSocket {
             return false;
         }
     }
+
+    /** Admits every disk. */
+    static final HookDisks ANY_DISKS = new HookDisks() {
+        @Override
+        public Optional<String> refusal(VmId vm, boolean incoming, Start start) {
+            return Optional.empty();
+        }
+
+        @Override
+        public void released(VmId vm) {}
+    };
 }

@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.VmId;
@@ -33,6 +34,7 @@ class HookStartKindTest {
     @TempDir
     private Path dir;
 
+    private final ReplyRouter replies = new ReplyRouter(Long.MIN_VALUE);
     private final List<String> questions = new CopyOnWriteArrayList<>();
     private final List<Long> admittedNs = new CopyOnWriteArrayList<>();
     private volatile Optional<String> diskRefusal = Optional.empty();
@@ -67,7 +69,15 @@ class HookStartKindTest {
     void serve() {
         Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(10));
         server = new HookServer(
-                dir, dir.resolve("hook"), hook, this::admit, this::guard, new Disks(), () -> 0, System::nanoTime);
+                dir,
+                dir.resolve("hook"),
+                hook,
+                this::admit,
+                this::guard,
+                new Disks(),
+                () -> 0,
+                replies,
+                System::nanoTime);
         server.start();
         HookSocket.await(dir);
         HookSocket.confineLibvirt(dir);
@@ -90,7 +100,7 @@ class HookStartKindTest {
                     asked instanceof RequestObservation.StartAsked start
                             ? (start.incoming() ? "reserve" : "start")
                             : "arrival");
-            server.accept(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
+            replies.deliver(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
         }
     }
 

@@ -54,13 +54,13 @@ class KeeperPortTest {
         try (RandomAccessFile reader = fifo()) {
             KeeperPort first = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);
             Await.until("feeding", () -> first.poll().feeding());
-            first.setExpiry(new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, 1234));
+            first.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, 1234));
             first.storeLatch(new StoreLatch(3));
             KeeperPort second = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);
             assertThat(second.words().keeperPid()).isEqualTo(first.words().keeperPid());
-            assertThat(second.recovered().counter()).isEqualTo(5);
-            assertThat(second.recovered().leaseEndNs()).isEqualTo(1234);
-            assertThat(second.recovered().agentLatched()).isEqualTo(3);
+            assertThat(second.words().counter()).isEqualTo(5);
+            assertThat(second.words().leaseEndNs()).isEqualTo(1234);
+            assertThat(second.words().agentLatched()).isEqualTo(3);
             assertThat(second.poll().feeding()).isTrue();
             assertThat(reader.read()).isEqualTo('.');
         }
@@ -71,14 +71,14 @@ class KeeperPortTest {
         try (RandomAccessFile reader = fifo()) {
             KeeperPort keeper = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);
             Await.until("feeding", () -> keeper.poll().feeding());
-            keeper.setExpiry(new SetExpiry(5, CLOCK.nowNs() - 1, CLOCK.nowNs() - 1));
+            keeper.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() - 1, CLOCK.nowNs() - 1));
             Await.until("latched", () -> keeper.poll().latchedCounter() == 5);
-            keeper.setExpiry(new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, CLOCK.nowNs() + 60 * SECOND));
+            keeper.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, CLOCK.nowNs() + 60 * SECOND));
             long fed = keeper.words().feeds();
             long tick = keeper.words().tickNs();
             Await.until("three ticks later", () -> keeper.words().tickNs() > tick + SECOND);
             assertThat(keeper.words().feeds()).isEqualTo(fed);
-            keeper.setExpiry(new SetExpiry(6, CLOCK.nowNs() + 60 * SECOND, CLOCK.nowNs() + 60 * SECOND));
+            keeper.setExpiry(() -> new SetExpiry(6, CLOCK.nowNs() + 60 * SECOND, CLOCK.nowNs() + 60 * SECOND));
             Await.until("fed again", () -> keeper.words().feeds() > fed);
             assertThat(keeper.poll().latchedCounter()).isEqualTo(5);
             assertThat(reader.read()).isEqualTo('.');
@@ -89,8 +89,8 @@ class KeeperPortTest {
     void anExpiryOfAnEarlierIncarnationIsDropped() throws Exception {
         KeeperPort keeper = KeeperPort.open(spec(WatchdogKind.NONE), CLOCK);
         Await.until("alive", () -> keeper.isAlive(keeper.words()));
-        keeper.setExpiry(new SetExpiry(5, 700, 600));
-        keeper.setExpiry(new SetExpiry(4, LocalCommand.NO_EXPIRY, 900));
+        keeper.setExpiry(() -> new SetExpiry(5, 700, 600));
+        keeper.setExpiry(() -> new SetExpiry(4, LocalCommand.NO_EXPIRY, 900));
         assertThat(keeper.words().expiryNs()).isEqualTo(700);
         assertThat(keeper.words().leaseEndNs()).isEqualTo(600);
         assertThat(keeper.words().counter()).isEqualTo(5);
@@ -124,7 +124,7 @@ class KeeperPortTest {
             KeeperSpec old = new KeeperSpec(former, now.shm(), now.kind(), now.watchdog(), now.timeout());
             KeeperPort before = KeeperPort.open(old, CLOCK);
             Await.until("feeding", () -> before.poll().feeding());
-            before.setExpiry(new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, 1234));
+            before.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, 1234));
             long pid = before.words().keeperPid();
 
             KeeperPort after = KeeperPort.open(now, CLOCK);
@@ -168,7 +168,7 @@ class KeeperPortTest {
         try (RandomAccessFile reader = fifo()) {
             KeeperPort keeper = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);
             Await.until("feeding", () -> keeper.poll().feeding());
-            keeper.setExpiry(new SetExpiry(5, CLOCK.nowNs() - 1, CLOCK.nowNs() - 1));
+            keeper.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() - 1, CLOCK.nowNs() - 1));
             Await.until("latched", () -> keeper.poll().latchedCounter() == 5);
             long dead = keeper.words().keeperPid();
             ProcessHandle.of(dead).orElseThrow().destroyForcibly();
@@ -184,22 +184,13 @@ class KeeperPortTest {
     }
 
     @Test
-    void anOrderlyStopEndsTheKeeperAndItStaysEnded() throws Exception {
-        KeeperPort keeper = KeeperPort.open(spec(WatchdogKind.NONE), CLOCK);
-        Await.until("alive", () -> keeper.isAlive(keeper.words()));
-        keeper.requestStop();
-        Await.until("stopped", () -> keeper.words().keeperPid() == 0);
-        assertThat(keeper.poll().feeding()).isFalse();
-    }
-
-    @Test
     void aMissingProgramLeavesAPageThatStillKeepsTheLeaseEnd() throws Exception {
         KeeperSpec spec = new KeeperSpec(
                 run.resolve("no-such"), run.resolve("keeper"), WatchdogKind.NONE, run, Duration.ofSeconds(2));
         KeeperPort keeper = KeeperPort.open(spec, CLOCK);
-        keeper.setExpiry(new SetExpiry(5, 700, 600));
+        keeper.setExpiry(() -> new SetExpiry(5, 700, 600));
         assertThat(keeper.poll().feeding()).isFalse();
-        assertThat(KeeperPort.open(spec, CLOCK).recovered().leaseEndNs()).isEqualTo(600);
+        assertThat(KeeperPort.open(spec, CLOCK).words().leaseEndNs()).isEqualTo(600);
     }
 
     @Test

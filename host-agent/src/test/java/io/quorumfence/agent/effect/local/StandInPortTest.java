@@ -28,6 +28,7 @@ import io.quorumfence.model.command.LocalCommand.SetExpiry;
 import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
 import io.quorumfence.testkit.Facility;
 import io.quorumfence.wire.DatagramCodec;
+import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StandInCodec;
 import java.io.IOException;
@@ -65,16 +66,16 @@ class StandInPortTest {
     private static final HostId THIRD = new HostId("h3");
     private static final PlaneId PLANE = new PlaneId("management");
     private static final Incarnation LIFE = new Incarnation(7, new UUID(1, 2));
-    private static final MacKeys KEYS = MacKeys.ofHex("5a".repeat(32));
+    private static final MacKeys KEYS = MacKeys.of(MacKey.ofHex("5a".repeat(32)));
     private static final Terms TERMS =
             new Terms(SelfFenceAction.STOP_VMS, LEASE_NS, 4, 6, WatchdogKind.DEVICE, true, 8, 10);
     private static final CellConfig CELL = new CellConfig(
             new CellId("lab1"),
             SELF,
             List.of(
-                    new Member(SELF, Map.of(PLANE, "127.0.0.1"), Optional.empty()),
-                    new Member(PEER, Map.of(PLANE, "127.0.0.2"), Optional.empty()),
-                    new Member(THIRD, Map.of(PLANE, "127.0.0.3"), Optional.empty())),
+                    new Member(SELF, Map.of(PLANE, "127.0.0.1"), Optional.empty(), false),
+                    new Member(PEER, Map.of(PLANE, "127.0.0.2"), Optional.empty(), false),
+                    new Member(THIRD, Map.of(PLANE, "127.0.0.3"), Optional.empty(), false)),
             List.of(PLANE),
             List.of(),
             Profile.FAST.deadlines(),
@@ -117,7 +118,7 @@ class StandInPortTest {
                 CLOCK);
         long endNs = CLOCK.nowNs() + LEASE_NS;
         first = new SetExpiry(LIFE.counter(), endNs + TERMS.actNs(), endNs);
-        keeper.setExpiry(first);
+        keeper.setExpiry(() -> first);
         port = StandInPort.takeOver(run, new StandInCodec(CELL, KEYS, socket.getLocalPort(), addresses), CLOCK);
         // Patience 0: it never kills this process.
         port.brief(new LocalCommand.BriefStandIn(Optional.of(new StandInBrief(

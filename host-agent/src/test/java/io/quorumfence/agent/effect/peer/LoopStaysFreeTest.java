@@ -7,6 +7,7 @@ import io.quorumfence.agent.api.ApiSettings;
 import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.api.TestAuthority;
 import io.quorumfence.agent.effect.peer.PeerSettings.Door;
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Opinion;
@@ -90,14 +91,16 @@ class LoopStaysFreeTest {
         TestAuthority authority = new TestAuthority(directory);
         int port = Ports.reserve();
         ApiSettings settings = new ApiSettings(H2, Set.of(H1, H2), List.of("127.0.0.2"), port, authority.host("h2"));
-        AgentApi[] api = new AgentApi[1];
-        api[0] = new AgentApi(
+        ReplyRouter replies = new ReplyRouter(1);
+        AgentApi api = new AgentApi(
                 settings,
                 new ApiSources(JsonObject::new, JsonObject::new, () -> "", Map.of()),
-                asked -> api[0].accept(
-                        new ReplyCommand.ReplyOpinion(((RequestObservation) asked).reply(), Opinion.SILENT)));
-        vertx.deployVerticle(api[0]).await(60, TimeUnit.SECONDS);
-        api[0].bound().await(60, TimeUnit.SECONDS);
+                asked -> replies.deliver(
+                        new ReplyCommand.ReplyOpinion(((RequestObservation) asked).reply(), Opinion.SILENT, false)),
+                () -> 0,
+                replies);
+        vertx.deployVerticle(api).await(60, TimeUnit.SECONDS);
+        Ports.awaitListener("127.0.0.2", port);
 
         BlockingQueue<Observation> inbox = new LinkedBlockingQueue<>();
         Map<HostId, List<Door>> doors = Map.of(H2, List.of(new Door(new PlaneId("management"), "127.0.0.2")));

@@ -11,6 +11,7 @@ import io.quorumfence.agent.api.TestAuthority;
 import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.effect.peer.PeerSettings.Door;
 import io.quorumfence.agent.host.PeerClient;
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
@@ -108,12 +109,12 @@ class PeerCallsTest {
                 "h2",
                 MANAGEMENT,
                 asked -> asked instanceof RequestObservation.OpinionAsked
-                        ? new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SILENT)
+                        ? new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SILENT, false)
                         : new ReplyCommand.ReplyPromise(asked.reply(), promise));
         PeerCalls calls = calls(PATIENT);
 
         calls.ask(opinion(6));
-        assertThat(next()).isEqualTo(new PeerObservation.OpinionGiven(H2, 6, Opinion.SILENT));
+        assertThat(next()).isEqualTo(new PeerObservation.OpinionGiven(H2, 6, Opinion.SILENT, false));
         calls.ask(promise(7, 41));
         assertThat(next()).isEqualTo(new PeerObservation.PromiseGiven(H2, 7, promise));
         assertThat(taken(atH2)).isEqualTo(new RequestObservation.OpinionAsked(new ReplyId(1), H1, H3, LIFE));
@@ -196,7 +197,7 @@ class PeerCallsTest {
     void aPlaneThatRefusesIsFollowedByTheNextAtOnce() throws Exception {
         agent("h2", STORAGE, this::sayingSilent);
         calls(Duration.ofSeconds(30), PATIENT).ask(opinion(6));
-        assertThat(next()).isEqualTo(new PeerObservation.OpinionGiven(H2, 6, Opinion.SILENT));
+        assertThat(next()).isEqualTo(new PeerObservation.OpinionGiven(H2, 6, Opinion.SILENT, false));
     }
 
     @Test
@@ -204,7 +205,7 @@ class PeerCallsTest {
         agent("h2", STORAGE, this::sayingSilent);
         try (ServerSocket silent = silentServer(MANAGEMENT)) {
             calls(PATIENT).ask(opinion(6));
-            assertThat(next()).isEqualTo(new PeerObservation.OpinionGiven(H2, 6, Opinion.SILENT));
+            assertThat(next()).isEqualTo(new PeerObservation.OpinionGiven(H2, 6, Opinion.SILENT, false));
             assertThat(silent.isClosed()).isFalse();
         }
     }
@@ -280,7 +281,7 @@ class PeerCallsTest {
 
     @Test
     void anAnswerThatIsNotUnderstoodIsAFailure() throws Exception {
-        JsonObject unknown = PeerJson.encode(new PeerJson.OpinionQuestion(H3, LIFE), Opinion.SILENT)
+        JsonObject unknown = PeerJson.encode(new PeerJson.OpinionQuestion(H3, LIFE), Opinion.SILENT, false)
                 .put("opinion", "PROBABLY_SILENT");
         stub(request -> request.response().end(unknown.toBuffer()));
         calls(PATIENT).ask(opinion(6));
@@ -359,20 +360,25 @@ class PeerCallsTest {
     }
 
     private ReplyCommand sayingSilent(RequestObservation asked) {
-        return new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SILENT);
+        return new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SILENT, false);
     }
 
     private void agent(String certificate, String address, Core core) throws Exception {
         ApiSettings settings = new ApiSettings(H2, Set.of(H1, H2, H3), List.of(address), port, tls(certificate));
         ApiSources sources = new ApiSources(JsonObject::new, JsonObject::new, () -> "", Map.of());
-        AgentApi[] api = new AgentApi[1];
-        api[0] = new AgentApi(settings, sources, observation -> {
-            RequestObservation asked = (RequestObservation) observation;
-            atH2.add(asked);
-            api[0].accept(core.reply(asked));
-        });
-        vertx().deployVerticle(api[0]).await(60, TimeUnit.SECONDS);
-        api[0].bound().await(60, TimeUnit.SECONDS);
+        ReplyRouter replies = new ReplyRouter(1);
+        AgentApi api = new AgentApi(
+                settings,
+                sources,
+                observation -> {
+                    RequestObservation asked = (RequestObservation) observation;
+                    atH2.add(asked);
+                    replies.deliver(core.reply(asked));
+                },
+                () -> 0,
+                replies);
+        vertx().deployVerticle(api).await(60, TimeUnit.SECONDS);
+        Ports.awaitListener(address, port);
     }
 
     /** An agent with h2's certificate that answers as the test says. */

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,7 +67,8 @@ class FenceVirshTest {
                 directory,
                 Map.of(HOST, List.of(List.of(above.device(others)))),
                 Duration.ofSeconds(20),
-                Duration.ofHours(1));
+                Duration.ofHours(1),
+                Optional.empty());
         try (PowerFencer fencer = new PowerFencer(spec, clock, seen::add)) {
             long end = clock.nowNs() + 20_000 * 1_000_000L;
             fencer.run(new RunPower(1, 1, HOST, new FenceToken(7), action, end, end));

@@ -73,7 +73,8 @@ class GuideEntriesTest {
                 directory,
                 Map.of(HOST, List.of(List.of(device))),
                 timeout,
-                Duration.ofHours(1));
+                Duration.ofHours(1),
+                Optional.empty());
     }
 
     private PowerChecked check(PowerDevice device, Duration timeout) {

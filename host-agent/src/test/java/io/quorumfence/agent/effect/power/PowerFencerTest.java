@@ -83,7 +83,8 @@ class PowerFencerTest {
                 directory,
                 Map.of(HOST, levels),
                 Duration.ofSeconds(60),
-                Duration.ofHours(1));
+                Duration.ofHours(1),
+                Optional.empty());
     }
 
     private long in(long ms) {
@@ -389,7 +390,8 @@ class PowerFencerTest {
                 directory,
                 Map.of(HOST, outlet.apply("3"), new HostId("h4"), outlet.apply("4")),
                 Duration.ofMinutes(1),
-                Duration.ofMinutes(1));
+                Duration.ofMinutes(1),
+                Optional.empty());
     }
 
     @Test
@@ -482,7 +484,8 @@ class PowerFencerTest {
                         directory,
                         levels,
                         Duration.ofSeconds(1),
-                        Duration.ofHours(1)),
+                        Duration.ofHours(1),
+                        Optional.empty()),
                 clock,
                 seen::add);
     }

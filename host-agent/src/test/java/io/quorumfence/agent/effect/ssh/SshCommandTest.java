@@ -45,7 +45,8 @@ class SshCommandTest {
             assertThat(login(sshd, cell)).isEqualTo("in\n");
 
             String dead = "ssh://root@127.0.0.2:" + sshd.port();
-            assertThat(run(SshCommand.of(cell.toString(), dead, 10, "true"))).startsWith("ssh: connect to host");
+            assertThat(run(SshCommand.at("", cell.toString(), dead, 10, "true")))
+                    .startsWith("ssh: connect to host");
             List<String> detour = SshCommand.at("127.0.0.1", cell.toString(), dead, 10, "true");
             assertThat(run(detour)).as("the key of another name").contains("Host key verification failed");
             Files.writeString(cell, name.replace("0.1]", "0.2]") + sshd.hostKey("host") + "\n");
@@ -54,7 +55,7 @@ class SshCommandTest {
     }
 
     private String login(Sshd sshd, Path knownHosts) throws IOException {
-        return run(SshCommand.of(knownHosts.toString(), "ssh://root@127.0.0.1:" + sshd.port(), 10, "true"));
+        return run(SshCommand.at("", knownHosts.toString(), "ssh://root@127.0.0.1:" + sshd.port(), 10, "true"));
     }
 
     private String run(List<String> command) throws IOException {

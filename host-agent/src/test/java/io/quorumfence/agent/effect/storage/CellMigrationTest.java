@@ -13,6 +13,7 @@ import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.MailStage;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.StorageObservation;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.wire.BlockAudit;
 import io.quorumfence.wire.BlockWrite;
@@ -158,8 +159,8 @@ class CellMigrationTest {
     void refusesWhileAMembersLastBeatIsFromAnOldAgent() throws Exception {
         atWork();
         StorageBlocks blocks = new StorageBlocks(KEY, header);
-        storage.land(blocks.sealOwnBeat(1, 0, 5, StorageBench.beat(H2, 1)));
-        storage.land(blocks.sealBeat(1, 1, 6, StorageBench.beat(H2, 2)));
+        storage.land(blocks.sealOwnBeat(1, 0, 5, StorageBench.beat(H2, 1), BeatMarks.NONE));
+        storage.land(blocks.sealBeat(1, 1, 6, StorageBench.beat(H2, 2), BeatMarks.NONE));
         byte[] before = storage.bytes.clone();
         assertThatThrownBy(this::migrate)
                 .hasMessageStartingWith("hosts [h2] last ran an agent that cannot read format 2");

@@ -65,7 +65,6 @@ class EtcdRedundancyTest {
         try {
             return etcd.ask();
         } finally {
-            etcd.close();
         }
     }
 

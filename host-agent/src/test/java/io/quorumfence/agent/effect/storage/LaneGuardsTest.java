@@ -12,6 +12,7 @@ import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.StorageObservation;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.wire.BlockWrite;
 import io.quorumfence.wire.Entry;
@@ -187,7 +188,8 @@ class LaneGuardsTest {
                 0,
                 numbers[0] <= numbers[1] ? 0 : 1,
                 Math.max(numbers[0], numbers[1]) + 1,
-                StorageBench.beat(H1, sequence));
+                StorageBench.beat(H1, sequence),
+                BeatMarks.NONE);
     }
 
     private void land(BlockWrite late) throws IOException {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.StorageId;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.wire.BlockAudit;
 import io.quorumfence.wire.BlockWrite;
 import io.quorumfence.wire.HeaderCodec;
@@ -242,7 +243,7 @@ class OldMarkTest {
         LaneMemory memory = memory();
         long number = memory.beat().acknowledged() + 1;
         memory.beat(memory.beat().trying(number));
-        BlockWrite late = blocks(S1).sealBeat(0, 1, number, StorageBench.beat(H1, 4));
+        BlockWrite late = blocks(S1).sealBeat(0, 1, number, StorageBench.beat(H1, 4), BeatMarks.NONE);
         write(S1, late.offset(), late.bytes());
         assertThat(bench.agent(H1, S1).shutDetail(S1)).startsWith("went back in time: own beat is at write ");
     }

@@ -18,6 +18,7 @@ import io.quorumfence.model.Terms;
 import io.quorumfence.model.VmList;
 import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.wire.Layout;
+import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ import java.util.stream.Collectors;
 
 /** A cell of three hosts whose quorum storages are files of a test's own directory, worked on by the real lanes. */
 final class StorageBench implements AutoCloseable {
-    static final MacKeys KEY = MacKeys.ofHex("5a".repeat(32));
+    static final MacKeys KEY = MacKeys.of(MacKey.ofHex("5a".repeat(32)));
     static final HostId H1 = new HostId("h1");
     static final HostId H2 = new HostId("h2");
     static final HostId H3 = new HostId("h3");
@@ -101,7 +102,7 @@ final class StorageBench implements AutoCloseable {
                 new CellId("lab1"),
                 self,
                 List.of(H1, H2, H3).stream()
-                        .map(host -> new Member(host, Map.of(), Optional.empty()))
+                        .map(host -> new Member(host, Map.of(), Optional.empty(), false))
                         .toList(),
                 List.of(new PlaneId("management")),
                 Arrays.stream(storages).map(this::spec).toList(),
@@ -216,7 +217,8 @@ final class StorageBench implements AutoCloseable {
                 1,
                 1,
                 terms,
-                new VmList(List.of(), true));
+                new VmList(List.of(), true),
+                Optional.empty());
     }
 
     @Override

@@ -169,7 +169,7 @@ interface StorageContract {
         VmList vms = new VmList(
                 IntStream.range(0, 500).mapToObj(i -> new VmId(new UUID(1, i))).toList(), true);
         Beat empty = StorageBench.beat(H2, 1);
-        Beat full = new Beat(H2, empty.incarnation(), empty.phase(), 1, 1, 1, 1, empty.terms(), vms);
+        Beat full = new Beat(H2, empty.incarnation(), empty.phase(), 1, 1, 1, 1, empty.terms(), vms, Optional.empty());
         reader.lanes.execute(new StorageCommand.BeatRound(S1, 1, full));
         reader.await(StorageObservation.BeatRoundDone.class);
         assertThat(bench().agent(H3, S1).opened(S1).goodBeat(S1).beats()).containsEntry(H2, Slot.of(full));

@@ -54,7 +54,8 @@ class DomainTraitsTest {
                 .contains(new VmTraits(
                         List.of("/srv/nfs1/a.qcow2", "/srv/nfs2/template.qcow2", "/dev/vg1/b"),
                         DeclaredClass.NONE,
-                        true));
+                        true,
+                        Optional.empty()));
     }
 
     @ParameterizedTest

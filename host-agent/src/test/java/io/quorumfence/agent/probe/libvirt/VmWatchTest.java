@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -48,8 +49,8 @@ class VmWatchTest {
     void pollsSeeAProcessComeAndGo() throws IOException {
         Path program = FakeQemu.program(dir, "qf-loopvm-watch");
         try (VmWatch watch = VmWatch.start(VmWatchSpec.process("qf-loopvm-watch", POLL, dir), seen::add)) {
-            assertThat(watch.note()).isEmpty();
-            assertThat(await(list -> true)).isEqualTo(new VmsListed(List.of(), true, false, 0));
+            assertThat(watch.note).isEmpty();
+            assertThat(await(list -> true)).isEqualTo(new VmsListed(List.of(), true, true, false, false, 0));
             try (FakeQemu vm = FakeQemu.start(program, "-uuid", VM.toString())) {
                 VmSeen found = await(list -> !list.vms().isEmpty()).vms().get(0);
                 assertThat(found.vm()).isEqualTo(VM);
@@ -80,7 +81,7 @@ class VmWatchTest {
         try (VmWatch watch = VmWatch.start(testDriver(POLL), seen::add)) {
             VmsListed list = await(VmsListed::complete);
             assertThat(list.vms()).contains(new VmSeen(TEST_DRIVERS, "test", 0, 0, "running"));
-            assertThat(watch.note()).isEmpty();
+            assertThat(watch.note).isEmpty();
         }
     }
 
@@ -106,7 +107,7 @@ class VmWatchTest {
             await(list -> stateOf(list).equals("running"));
             domain.free();
             operator.close();
-            assertThat(watch.note()).isEmpty();
+            assertThat(watch.note).isEmpty();
         }
     }
 
@@ -119,7 +120,7 @@ class VmWatchTest {
             VmsListed list = await(listed -> !listed.vms().isEmpty());
             assertThat(list.complete()).isFalse();
             assertThat(list.vms()).extracting(VmSeen::pid).contains(vm.pid());
-            assertThat(watch.note()).contains("libvirt");
+            assertThat(watch.note).contains("libvirt");
         }
     }
 
@@ -166,7 +167,7 @@ class VmWatchTest {
             try (PrivateLibvirtd second = PrivateLibvirtd.start(dir)) {
                 assertThat(second.testUri()).isEqualTo(first.testUri());
                 await(list -> list.complete() && !list.vms().isEmpty());
-                assertThat(watch.note()).isEmpty();
+                assertThat(watch.note).isEmpty();
             }
         } finally {
             first.close();
@@ -183,7 +184,8 @@ class VmWatchTest {
             }
             assertThat(told)
                     .isEqualTo(new LocalObservation.VmsDescribed(Map.of(
-                            TEST_DRIVERS, new VmTraits(List.of("/guest/diskimage1"), DeclaredClass.NONE, true))));
+                            TEST_DRIVERS,
+                            new VmTraits(List.of("/guest/diskimage1"), DeclaredClass.NONE, true, Optional.empty()))));
             watch.list(new ListVms(8));
             await(list -> list.question() == 8);
             assertThat(seen).noneMatch(LocalObservation.VmsDescribed.class::isInstance);

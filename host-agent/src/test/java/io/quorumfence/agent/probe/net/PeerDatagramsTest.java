@@ -162,7 +162,7 @@ class PeerDatagramsTest {
     private static CellConfig cell(String self, @Nullable String badAddress) {
         List<Member> members = badAddress == null
                 ? List.of(member("h1", 1), member("h2", 2), member("h3", 3))
-                : List.of(new Member(new HostId("h9"), Map.of(MANAGEMENT, badAddress), Optional.empty()));
+                : List.of(new Member(new HostId("h9"), Map.of(MANAGEMENT, badAddress), Optional.empty(), false));
         return new CellConfig(
                 new CellId("lab1"),
                 new HostId(self),
@@ -180,6 +180,9 @@ class PeerDatagramsTest {
 
     private static Member member(String host, int last) {
         return new Member(
-                new HostId(host), Map.of(MANAGEMENT, "127.0.0." + last, STORAGE, "127.0.1." + last), Optional.empty());
+                new HostId(host),
+                Map.of(MANAGEMENT, "127.0.0." + last, STORAGE, "127.0.1." + last),
+                Optional.empty(),
+                false);
     }
 }

@@ -41,7 +41,8 @@ class ArrivalMarksTest {
     private void send() {
         source.core
                 .mover()
-                .send(new RecoveryCalls.Migrate(CoreHost.VM, CoreHost.H2, RecoveryCalls.Transport.TLS, "", false));
+                .send(new RecoveryCalls.Migrate(
+                        CoreHost.VM, CoreHost.H2, RecoveryCalls.Transport.TLS, "", false, null));
     }
 
     private void arrive() {

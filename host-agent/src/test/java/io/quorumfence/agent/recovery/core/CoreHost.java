@@ -122,7 +122,7 @@ public final class CoreHost {
     }
 
     RecoveryCalls.Start order() {
-        return new RecoveryCalls.Start(VM, entry().run(), PERMIT, entry().edit());
+        return new RecoveryCalls.Start(VM, entry().run(), PERMIT, entry().edit(), null);
     }
 
     /** Takes an accepted order up to the step that asks for the redemption. */

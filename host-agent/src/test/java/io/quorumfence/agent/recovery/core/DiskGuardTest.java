@@ -40,7 +40,12 @@ class DiskGuardTest {
     private Optional<String> start(Part... images) {
         return host.core
                 .disks()
-                .admit(new DiskGuard.Request(OTHER, "new", List.of(images), false), Map.of(), host.cell(), 1);
+                .admit(
+                        new DiskGuard.Request(OTHER, "new", List.of(images), false),
+                        Map.of(),
+                        List.of(),
+                        host.cell(),
+                        1);
     }
 
     @ParameterizedTest
@@ -134,9 +139,11 @@ class DiskGuardTest {
         Part overlay = shared("/overlay", Part.Use.DISK);
         runsOnTheOtherHost(overlay, shared("/base", Part.Use.BACKING));
 
-        assertThat(host.core.publishedParts(CoreHost.VM, List.of(shared("/base", Part.Use.DISK))))
+        assertThat(RecoveryCore.publishedParts(
+                        Optional.of(host.entry()), CoreHost.H1, List.of(shared("/base", Part.Use.DISK))))
                 .contains(overlay);
-        assertThat(host.core.publishedParts(CoreHost.VM, List.of(shared("/copy", Part.Use.DISK))))
+        assertThat(RecoveryCore.publishedParts(
+                        Optional.of(host.entry()), CoreHost.H1, List.of(shared("/copy", Part.Use.DISK))))
                 .isEmpty();
     }
 
@@ -157,6 +164,6 @@ class DiskGuardTest {
         peer.core.fetched(CoreHost.H2, host.core.catalog().entries().since(0));
 
         assertThat(peer.starter.checkOf(vm, Optional.empty()).orElseThrow().leftovers())
-                .containsExactly(new Machine.Leftover("/clone", Machine.Leftover.WHILE_EMPTY));
+                .containsExactly(new Machine.Leftover("/clone", Machine.Leftover.Kind.WHILE_EMPTY));
     }
 }

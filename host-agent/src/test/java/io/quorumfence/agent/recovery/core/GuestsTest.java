@@ -59,7 +59,7 @@ class GuestsTest {
     private RecoveryCalls.Receipt migrate() {
         return host.core
                 .mover()
-                .order(new RecoveryCalls.Migrate(VM, CoreHost.H2, RecoveryCalls.Transport.SSH, "", false));
+                .order(new RecoveryCalls.Migrate(VM, CoreHost.H2, RecoveryCalls.Transport.SSH, "", false, null));
     }
 
     @Test

@@ -23,7 +23,7 @@ class MigrationSupervisorTest {
     private static final long MIB = 1 << 20;
     private static final long GIB = 1 << 30;
     private static final long GIGABIT = 112 * MIB;
-    private static final Migrate DRAIN = new Migrate(VM, H2, Transport.TLS, "", false);
+    private static final Migrate DRAIN = new Migrate(VM, H2, Transport.TLS, "", false, null);
 
     private final CoreHost host = CoreHost.runningTheVm();
     private final VmMover mover = host.core.mover();

@@ -158,7 +158,11 @@ class OwnerActsTest {
         long elsewhere = host.entry().stamp() + 1_000_000;
         host.core
                 .catalog()
-                .merge(Bundle.of(new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, elsewhere)), List.of())));
+                .merge(new Bundle(
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, elsewhere)), List.of())));
         host.active = new Hypervisor.Active(2, true);
         host.scan();
         assertThat(host.entry().run()).isGreaterThan(elsewhere);

@@ -87,10 +87,10 @@ class RestoredHostTest {
         readBeatWithoutNames();
         restored.core.listed(stored("<old/>"));
         DiskGuard.Request start = new DiskGuard.Request(VM, "v1", OLD_DISK, false);
-        assertThat(restored.core.disks().admit(start, Map.of(), restored.cell(), 0))
+        assertThat(restored.core.disks().admit(start, Map.of(), List.of(), restored.cell(), 0))
                 .isEmpty();
 
-        assertThat(restored.core.startRefusal(VM, restored.cell()))
+        assertThat(restored.core.startRefusal(VM, false, restored.cell()))
                 .get()
                 .asString()
                 .contains("has lost a part");
@@ -102,7 +102,7 @@ class RestoredHostTest {
         scanOldDefinition();
         scanWithOldDisk("<old memory='more'/>");
 
-        assertThat(restored.core.startRefusal(VM, restored.cell()))
+        assertThat(restored.core.startRefusal(VM, false, restored.cell()))
                 .get()
                 .asString()
                 .contains("has lost a part");
@@ -114,7 +114,7 @@ class RestoredHostTest {
         restored.scan();
         scanWithOldDisk("<another/>");
 
-        assertThat(restored.core.startRefusal(VM, restored.cell())).isEmpty();
+        assertThat(restored.core.startRefusal(VM, false, restored.cell())).isEmpty();
     }
 
     @Test
@@ -123,7 +123,7 @@ class RestoredHostTest {
         scanOldDefinition();
         List<VmId> lacking = feed(restored, peer);
         scanOldDefinition();
-        assertThat(restored.core.startRefusal(VM, restored.cell())).isPresent();
+        assertThat(restored.core.startRefusal(VM, false, restored.cell())).isPresent();
 
         fetch(restored, peer, lacking);
         scanOldDefinition();

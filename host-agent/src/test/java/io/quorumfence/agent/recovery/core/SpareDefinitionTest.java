@@ -37,7 +37,8 @@ class SpareDefinitionTest {
 
         fetch(source, destination, H2);
 
-        assertThat(source.core.startRefusal(VM, source.cell()).isPresent()).isEqualTo(refuses);
+        assertThat(source.core.startRefusal(VM, false, source.cell()).isPresent())
+                .isEqualTo(refuses);
     }
 
     private static void run(CoreHost host, String text, String defined, String used) {

@@ -305,7 +305,7 @@ class StoppedVmsTest {
         exchange();
         first.scan();
         assertThat(first.latest()).isEmpty();
-        assertThat(first.core.startRefusal(VM, CELL)).isPresent();
+        assertThat(first.core.startRefusal(VM, false, CELL)).isPresent();
     }
 
     @Test

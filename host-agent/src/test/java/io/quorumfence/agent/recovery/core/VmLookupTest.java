@@ -29,7 +29,10 @@ class VmLookupTest {
         host.crash();
         assertThat(find("v1").get(0).doubtOn(CoreHost.H2)).isEmpty();
         Catalog.Change missed = new Catalog.Change(CoreHost.VM, host.entry().run() + 1, 0, CoreHost.H2);
-        host.core.catalog().merge(Bundle.of(new Catalog.Sync(List.of(missed), List.of(), List.of())));
+        host.core
+                .catalog()
+                .merge(new Bundle(
+                        List.of(), List.of(), List.of(), new Catalog.Sync(List.of(missed), List.of(), List.of())));
         assertThat(find("v1").get(0).doubtOn(CoreHost.H1).orElseThrow()).contains("out of date");
     }
 }

@@ -28,7 +28,7 @@ class VmMoverTest {
     private static final Extras EXTRAS =
             new Extras(true, List.of(), List.of(new Definition.Snapshot("s1", "<snapshot/>", true)), List.of(), false);
     private static final RecoveryCalls.Migrate ORDER =
-            new RecoveryCalls.Migrate(VM, H2, RecoveryCalls.Transport.SSH, "", false);
+            new RecoveryCalls.Migrate(VM, H2, RecoveryCalls.Transport.SSH, "", false, null);
     private static final HostAction RESTORE = new HostAction.Restore(VM, EXTRAS.sent());
 
     private final CoreHost source = CoreHost.runningTheVm();
@@ -78,7 +78,7 @@ class VmMoverTest {
     void takesAnOrderForAnotherDestinationAfterAnAbort() {
         mover.order(ORDER);
         mover.aborted(ORDER, VmFailure.Abort.AGENT, VmFailure.Abort.unready(H2), source.nowNs);
-        var elsewhere = new RecoveryCalls.Migrate(VM, new HostId("h3"), RecoveryCalls.Transport.SSH, "", false);
+        var elsewhere = new RecoveryCalls.Migrate(VM, new HostId("h3"), RecoveryCalls.Transport.SSH, "", false, null);
         assertThat(mover.order(elsewhere).accepted()).isTrue();
     }
 
@@ -145,13 +145,17 @@ class VmMoverTest {
         send();
         source.end(Hypervisor.End.MOVED, false, false);
         assertThat(source.core
-                        .survey(part -> Part.Sight.present(List.of()), source.nowNs)
+                        .survey(
+                                RecoveryCore.findings(source.core.surveyed(), part -> Part.Sight.present(List.of())),
+                                source.nowNs)
                         .shutOff())
                 .isEmpty();
         mover.ended(ORDER, Optional.empty(), source.nowNs);
         source.scan();
         assertThat(source.core
-                        .survey(part -> Part.Sight.present(List.of()), source.nowNs)
+                        .survey(
+                                RecoveryCore.findings(source.core.surveyed(), part -> Part.Sight.present(List.of())),
+                                source.nowNs)
                         .shutOff())
                 .containsExactly("v1");
     }

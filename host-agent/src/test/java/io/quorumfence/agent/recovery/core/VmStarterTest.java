@@ -62,7 +62,7 @@ class VmStarterTest {
     void refusesAnOrderThatNamesAnEditWhichThisHostLacks() {
         host.crash();
         var order = new RecoveryCalls.Start(
-                CoreHost.VM, host.entry().run(), PERMIT, host.entry().edit() + 1);
+                CoreHost.VM, host.entry().run(), PERMIT, host.entry().edit() + 1, null);
 
         assertThat(starter.order(order, host.cell()).accepted()).isFalse();
         assertThat(starter.order(host.order(), host.cell()).accepted()).isTrue();
@@ -144,7 +144,7 @@ class VmStarterTest {
     void keepsThePermitOfAStartUnderWay() {
         host.redeemed(crashAndOrder());
         assertThat(host.scanAfter(MINUTE_NS)).isEmpty();
-        assertThat(host.core.startRefusal(VM, host.cell())).isEmpty();
+        assertThat(host.core.startRefusal(VM, false, host.cell())).isEmpty();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.probe.libvirt.PrivateLibvirtd;
@@ -57,7 +58,8 @@ class LibvirtErrorsTest {
     void listsResourcesAcrossARestartAndCallsThemUnknownWithoutADaemon() throws IOException {
         Hypervisor hypervisor;
         try (PrivateLibvirtd first = PrivateLibvirtd.start(dir)) {
-            hypervisor = new LibvirtHypervisor(first.testUri(), false, () -> {});
+            hypervisor = new LibvirtHypervisor(
+                    first.testUri(), new HostVms(first.testUri()), () -> false, () -> {}, Path.of("unused"), List.of());
             Await.until(
                     "all drivers answer",
                     () -> hypervisor.resources().equals(Set.of("network default", "pool default-pool")));
@@ -140,9 +142,9 @@ class LibvirtErrorsTest {
         "pool p, OPTIONAL, ''"
     })
     void aFailedDriverKeepsOffOnlyVmsThatNeedIt(String need, Part.Use use, String objection) throws IOException {
-        HostResources resources = new HostResources(Runnable::run);
+        HostResources resources = new HostResources(Runnable::run, () -> {});
         resources.located(Set.of("volume p/v"), Map.of("volume p/v", Place.UNKNOWN));
-        resources.probe(Set.of(), Set.of("unknown network", "unknown pool", "secret s"));
+        resources.probe(Set.of(), Set.of("unknown network", "unknown pool", "secret s"), Map.of(), false, true);
         Part part = Part.of(need, use);
         assertThat(resources
                         .sight(part)
@@ -154,7 +156,8 @@ class LibvirtErrorsTest {
 
     @Test
     void learnsFromTheEventWhyATransientVmEnded() throws Exception {
-        Hypervisor hypervisor = new LibvirtHypervisor(BUILT_IN, false, () -> {});
+        Hypervisor hypervisor = new LibvirtHypervisor(
+                BUILT_IN, new HostVms(BUILT_IN), () -> false, () -> {}, Path.of("unused"), List.of());
         hypervisor.list();
         System.gc();
         for (Hypervisor.End end : Hypervisor.End.values()) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.HostVms;
 import io.quorumfence.agent.host.disk.IdentitiesTest;
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.agent.recovery.host.xml.DiskXml;
 import io.quorumfence.agent.recovery.host.xml.DomainXml;
 import io.quorumfence.model.HostId;
@@ -45,8 +45,9 @@ class LibvirtHypervisorTest {
 
     @Test
     void startsAndDescribesADomainAndPinsItOnceItHasAutostart() throws Exception {
-        Hypervisor hypervisor = new LibvirtHypervisor("test:///default", false, () -> {});
-        Connect owner = LibvirtConnection.open("test:///default");
+        Hypervisor hypervisor = new LibvirtHypervisor(
+                "test:///default", new HostVms("test:///default"), () -> false, () -> {}, Path.of("unused"), List.of());
+        Connect owner = new Connect("test:///default");
         String xml = XML.replace("/pool/", "/proc/");
         try (Hypervisor.Session session = hypervisor.connect()) {
             long id = session.start(new Definition(xml, xml, false));
@@ -78,19 +79,21 @@ class LibvirtHypervisorTest {
 
     @Test
     void backsUpADefinitionThatItReplacesAndKeepsOneThatWasJustEdited(@TempDir Path backups) throws Exception {
-        Hypervisor hypervisor = new LibvirtHypervisor("test:///default", () -> true, () -> {}, backups, List.of());
-        Connect owner = LibvirtConnection.open("test:///default");
+        Hypervisor hypervisor = new LibvirtHypervisor(
+                "test:///default", new HostVms("test:///default"), () -> true, () -> {}, backups, List.of());
+        Connect owner = new Connect("test:///default");
         Definition next = new Definition(XML, XML, false);
         try (Hypervisor.Session session = hypervisor.connect()) {
             owner.domainDefineXML(XML.replace("a b.qcow2", "old.qcow2"));
             hypervisor.list();
             String digest = requireNonNull(hypervisor.stored().get(VM)).digest();
-            assertThatThrownBy(() -> session.start(new Hypervisor.Launch(VM, next, "older", false, false, Set.of())))
+            assertThatThrownBy(() ->
+                            session.start(new Hypervisor.Launch(VM, next, "older", false, false, Set.of(), false)))
                     .isInstanceOf(Hypervisor.NotReady.class);
             session.remove(VM, "older");
             assertThat(owner.domainLookupByName("recovered").getXMLDesc(0)).contains("old.qcow2");
 
-            session.start(new Hypervisor.Launch(VM, next, digest, false, false, Set.of()));
+            session.start(new Hypervisor.Launch(VM, next, digest, false, false, Set.of(), false));
             hypervisor.list();
             assertThat(requireNonNull(hypervisor.stored().get(VM)).disks()).containsExactly("path /pool/a b.qcow2");
             try (Stream<Path> kept = Files.list(backups)) {
@@ -107,8 +110,9 @@ class LibvirtHypervisorTest {
 
     @Test
     void resumesAVmFromItsSavedImage(@TempDir Path backups) throws Exception {
-        Hypervisor hypervisor = new LibvirtHypervisor("test:///default", () -> true, () -> {}, backups, List.of());
-        Connect owner = LibvirtConnection.open("test:///default");
+        Hypervisor hypervisor = new LibvirtHypervisor(
+                "test:///default", new HostVms("test:///default"), () -> true, () -> {}, backups, List.of());
+        Connect owner = new Connect("test:///default");
         Domain domain = owner.domainDefineXML(XML);
         try (Hypervisor.Session session = hypervisor.connect()) {
             domain.create();

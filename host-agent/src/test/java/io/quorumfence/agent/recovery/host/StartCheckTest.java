@@ -29,7 +29,7 @@ class StartCheckTest {
     private static final FenceToken FIRST = new FenceToken(1);
     private static final FenceToken SECOND = new FenceToken(2);
 
-    private final HostResources resources = new HostResources(Runnable::run);
+    private final HostResources resources = new HostResources(Runnable::run, () -> {});
 
     @TempDir
     private Path directory;
@@ -58,7 +58,8 @@ class StartCheckTest {
     }
 
     private StartCheck.Result check(Part part, List<Machine.Leftover> leftovers, Set<String> known) throws IOException {
-        return new StartCheck(resources).run(new ProcessHypervisor("none"), List.of(part), leftovers, known);
+        return new StartCheck(resources)
+                .run(new ProcessHypervisor("none"), List.of(part), leftovers, known, Optional.empty());
     }
 
     private Optional<String> found(List<Machine.Leftover> leftovers, Set<String> known) throws IOException {
@@ -159,7 +160,7 @@ class StartCheckTest {
     @Test
     void comparesLocalBackingFilesByTheirContents() throws IOException {
         Part base = Part.of(Part.PATH + disk, Part.Use.BACKING);
-        resources.probe(Set.of(base.need()), Set.of());
+        resources.probe(Set.of(base.need()), Set.of(), Map.of(), false, true);
         Part identified = new Part(
                 base.need(),
                 base.use(),
@@ -177,13 +178,13 @@ class StartCheckTest {
     void aNewDiskDoesNotMakeTheHostLookAtTheOthersAgain() throws IOException {
         String old = Part.PATH + disk;
         Set<String> both = Set.of(old, Part.PATH + Files.createFile(disk.resolveSibling("added")));
-        resources.probe(Set.of(old), Set.of());
+        resources.probe(Set.of(old), Set.of(), Map.of(), false, true);
         Files.delete(disk);
 
         resources.probe(both, Set.of(), Map.of(), false, false);
         assertThat(both).allMatch(resources::has);
 
-        resources.probe(both, Set.of());
+        resources.probe(both, Set.of(), Map.of(), false, true);
         assertThat(resources.has(old)).isFalse();
     }
 
@@ -195,9 +196,9 @@ class StartCheckTest {
     @Test
     void passesOverAScratchFileUntilItIsKnownToBeDeleted() throws IOException {
         String scratch = overlay("scratch", disk.toString()).toString();
-        assertThat(found(List.of(new Machine.Leftover(scratch, Machine.Leftover.IN_BACKUP)), Set.of()))
+        assertThat(found(List.of(new Machine.Leftover(scratch, Machine.Leftover.Kind.IN_BACKUP)), Set.of()))
                 .isEmpty();
-        assertThat(found(List.of(new Machine.Leftover(scratch, Machine.Leftover.DELETED)), Set.of()))
+        assertThat(found(List.of(new Machine.Leftover(scratch, Machine.Leftover.Kind.DELETED)), Set.of()))
                 .isPresent();
     }
 
@@ -220,7 +221,8 @@ class StartCheckTest {
                 .putInt(36, 2)
                 .putLong(40, 8_192);
         Path clone = Files.write(disk.resolveSibling("clone"), image.array());
-        List<Machine.Leftover> refused = List.of(new Machine.Leftover(clone.toString(), Machine.Leftover.WHILE_EMPTY));
+        List<Machine.Leftover> refused =
+                List.of(new Machine.Leftover(clone.toString(), Machine.Leftover.Kind.WHILE_EMPTY));
         assertThat(found(List.of(), Set.of())).contains(clone.toString());
         assertThat(found(refused, Set.of())).isEmpty();
         Files.write(clone, image.putLong(8_200, 1 << 16).array());

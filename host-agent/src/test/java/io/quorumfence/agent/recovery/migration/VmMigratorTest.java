@@ -22,7 +22,7 @@ class VmMigratorTest {
             Map.of(new HostId("h2"), List.of(new PeerSettings.Door(new PlaneId("a"), "::1")));
 
     private static Migrate to(String host) {
-        return new Migrate(new VmId(new UUID(1, 1)), new HostId(host), Transport.SSH, "", false);
+        return new Migrate(new VmId(new UUID(1, 1)), new HostId(host), Transport.SSH, "", false, null);
     }
 
     @Test
@@ -41,7 +41,7 @@ class VmMigratorTest {
                 List.of(
                         new PeerSettings.Door(new PlaneId("a"), "127.0.1.2"),
                         new PeerSettings.Door(new PlaneId("b"), "127.0.2.2")));
-        Migrate onB = new Migrate(new VmId(new UUID(1, 1)), new HostId("h2"), Transport.TLS, "b", false);
+        Migrate onB = new Migrate(new VmId(new UUID(1, 1)), new HostId("h2"), Transport.TLS, "b", false, null);
 
         assertThat(new MigrationNetwork(peers, any -> true).address(onB)).isEqualTo("127.0.2.2");
         assertThat(new MigrationNetwork(peers, "127.0.1.2"::equals).address(onB))

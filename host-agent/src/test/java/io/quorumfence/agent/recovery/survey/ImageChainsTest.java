@@ -14,7 +14,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class ImageChainsTest {
-    private final ImageChains chains = new ImageChains(new HostResources(Runnable::run), work -> {}, () -> {});
+    private final ImageChains chains =
+            new ImageChains(new HostResources(Runnable::run, () -> {}), work -> {}, () -> {});
 
     private List<Machine.Leftover> scan(String... backupFiles) {
         Hypervisor.Description found = new Hypervisor.Description(
@@ -26,6 +27,6 @@ class ImageChainsTest {
     void qemuMayStillModifyABackupJustAfterItsJob() {
         scan("/backup");
 
-        assertThat(scan()).containsExactly(new Machine.Leftover("/backup", Machine.Leftover.IN_BACKUP));
+        assertThat(scan()).containsExactly(new Machine.Leftover("/backup", Machine.Leftover.Kind.IN_BACKUP));
     }
 }

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 
 /** Takes each intent from the operator's command to its outcome, whichever coordinator got it. One thread owns it. */
 public final class Intents {
+    private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(15);
+
     /** A draft must not take effect long after its command. */
     private static final long DRAFT_NS = TimeUnit.SECONDS.toNanos(25);
 
@@ -105,12 +107,6 @@ public final class Intents {
                         && !request.intent().hasEnded())
                 .reduce((earlier, later) -> later)
                 .or(() -> book.latest(vm).flatMap(intent -> find(intent.id(), nowNs)));
-    }
-
-    /** Withdraws the request if it is open, and returns whether it can have given no order. */
-    public boolean withdraw(Request request, String why, long nowNs) {
-        request.withdraw(why, nowNs);
-        return request.intent().hasEnded();
     }
 
     /** For reading only. */
@@ -286,5 +282,15 @@ public final class Intents {
     private static String replacedBy(VmIntent later) {
         String verb = later.goal().stops() ? "stopped" : later.goal() == Goal.START ? "started" : "moved";
         return "an operator has " + verb + " it meanwhile (" + later.author().by() + ")";
+    }
+
+    /** The VM's open request, or one about this run that has ended so recently that its outcome is still of interest. */
+    public Optional<Request> recent(VmId vm, long run, long nowNs) {
+        return latest(vm, nowNs)
+                .filter(request -> request.outcome().isEmpty()
+                        || (request.intent().target().run() == run
+                                && book().find(request.intent().id(), nowNs)
+                                        .filter(row -> row.ageMs() <= RECENT_MS)
+                                        .isPresent()));
     }
 }

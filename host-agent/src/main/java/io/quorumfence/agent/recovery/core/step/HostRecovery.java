@@ -140,11 +140,6 @@ public final class HostRecovery {
         return !core.starting().isEmpty() || !core.mover().underWay().isEmpty();
     }
 
-    /** Whether it has begun to scan the hypervisor. */
-    public boolean isWatching() {
-        return scans.isWatching();
-    }
-
     /** Whether a reader's poll would be answered at once. */
     public boolean hasNews(Cursor cursor) {
         return feeds.hasNews(cursor);
@@ -379,7 +374,7 @@ public final class HostRecovery {
                 true,
                 Cursor.class,
                 (cursor, caller) -> agenda.await(
-                        () -> feeds.hasNews(cursor), FEED_WAIT_NS, () -> agenda.reply(caller, feeds.since(cursor))));
+                        () -> hasNews(cursor), FEED_WAIT_NS, () -> agenda.reply(caller, feeds.since(cursor))));
         answer(
                 DEFINITIONS,
                 true,
@@ -429,7 +424,7 @@ public final class HostRecovery {
         agenda.await(
                 () -> isLoaded,
                 Agenda.YEARS,
-                () -> agenda.await(() -> feeds.hasNews(poll.cursor()), Agenda.SECOND, () -> {
+                () -> agenda.await(() -> hasNews(poll.cursor()), Agenda.SECOND, () -> {
                     RecoveryCalls.Feed feed = feeds.since(poll.cursor());
                     intents.expire(agenda.nowNs);
                     // Taken together with the feed, so that each start shows in one of the two.

@@ -40,7 +40,6 @@ final class Scans {
 
     private long idleNs = IDLE_NS;
     private boolean isPrepared;
-    private boolean isWatching;
     private boolean isWanted;
     /** The numbers of the latest scan that has begun, and of the latest that is in the catalog. */
     private long begun;
@@ -70,15 +69,10 @@ final class Scans {
 
     /** @param scanned runs after each scan has been written to the catalog */
     void begin(Runnable scanned) {
-        isWatching = true;
         scanning.due(agenda.nowNs);
         answeredNs = agenda.nowNs;
         agenda.await(() -> isPrepared, Agenda.YEARS, () -> scan(scanned));
         agenda.every(CRASHES_NS, this::findCrashes);
-    }
-
-    boolean isWatching() {
-        return isWatching;
     }
 
     void soon() {

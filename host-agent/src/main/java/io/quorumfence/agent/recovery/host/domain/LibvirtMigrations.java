@@ -78,12 +78,6 @@ public final class LibvirtMigrations implements MigrationAccess {
     }
 
     @Override
-    @Deprecated
-    public void disconnect(VmId vm) throws IOException {
-        throw new IOException("libvirt cannot close the connections of a migration");
-    }
-
-    @Override
     public Optional<Long> usedMiB(String name) {
         return QemuProcess.of(name).map(QemuProcess::usedMiB);
     }

@@ -37,10 +37,6 @@ public record CpuFeatures(Set<String> guest, Set<String> host, Set<String> known
     /** These follow from the guest's topology or kernel. Releases of libvirt and qemu differ in reporting them. */
     private static final Set<String> NOT_OF_HOST = Set.of("ht", "cmp_legacy", "osxsave", "ospke");
 
-    public CpuFeatures(Set<String> guest, Set<String> host, Set<String> known) {
-        this(guest, host, known, 0, "");
-    }
-
     /**
      * The part of a running x86 guest, still without its features. libvirt shows a host-model CPU as it was expanded at
      * the start, and host-passthrough and maximum without a model.

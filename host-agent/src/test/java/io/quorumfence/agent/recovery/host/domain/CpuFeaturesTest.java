@@ -40,7 +40,7 @@ class CpuFeaturesTest {
     }
 
     private static String objection(Set<String> host, Set<String> known) {
-        return CpuFeatures.sight(GUEST, Optional.of(new CpuFeatures(Set.of(), host, known).asPlace()))
+        return CpuFeatures.sight(GUEST, Optional.of(new CpuFeatures(Set.of(), host, known, 0, "").asPlace()))
                 .why();
     }
 
@@ -119,7 +119,8 @@ class CpuFeaturesTest {
     void aHostThatCannotTellRefusesTheMigrationButNoRestart() {
         assertThat(objection(Set.of(), KNOWN)).contains("no CPU features");
         for (Part.Sight sight : List.of(
-                new HostResources(Runnable::run).sight(GUEST), CpuFeatures.sight(GUEST, Optional.of(Place.UNKNOWN)))) {
+                new HostResources(Runnable::run, () -> {}).sight(GUEST),
+                CpuFeatures.sight(GUEST, Optional.of(Place.UNKNOWN)))) {
             assertThat(sight.why()).contains("has not checked");
             assertThat(GUEST.objection(GUEST.flawIn(sight).orElseThrow(), false))
                     .isEmpty();

@@ -1,0 +1,49 @@
+package io.quorumfence.coordinator.config;
+
+import io.quorumfence.coordinator.access.AccessConfig;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.model.CellId;
+import java.util.Map;
+
+/** Variants of a coordinator's configuration for tests. */
+public final class Configs {
+    /** Neither TLS nor tokens. */
+    public static final AccessConfig OPEN =
+            new AccessConfig(null, null, null, Map.of(), AccessConfig.DEFAULT_REQUESTS_PER_SECOND);
+
+    private Configs() {}
+
+    public static CoordinatorConfig with(CoordinatorConfig base, AccessConfig access) {
+        return new CoordinatorConfig(
+                base.listen(),
+                base.cells(),
+                base.siblingsRequired(),
+                base.tls(),
+                base.history(),
+                base.permitTtl(),
+                base.throttle(),
+                base.polling(),
+                base.limits(),
+                access,
+                base.recovery(),
+                base.cloudStack(),
+                base.receivers());
+    }
+
+    public static CoordinatorConfig recovering(CoordinatorConfig base, Map<CellId, RecoverySettings> recovery) {
+        return new CoordinatorConfig(
+                base.listen(),
+                base.cells(),
+                base.siblingsRequired(),
+                base.tls(),
+                base.history(),
+                base.permitTtl(),
+                base.throttle(),
+                base.polling(),
+                base.limits(),
+                base.access(),
+                recovery,
+                base.cloudStack(),
+                base.receivers());
+    }
+}
