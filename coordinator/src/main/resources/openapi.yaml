@@ -1438,7 +1438,7 @@ components:
                       items: {type: string}
                       description: |
                         Names of the shut-off VMs that stay behind. Absent until the host's agent knows of the drain,
-                        and for an older or a silent agent.
+                        and for a silent agent.
                     estimate: {$ref: "#/components/schemas/MigrationEstimate"}
               migrations: {type: array, items: {$ref: "#/components/schemas/MigrationProgress"}}
               storages: {type: array, items: {$ref: "#/components/schemas/StorageAnswer"}}
@@ -1504,7 +1504,7 @@ components:
         vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
         estimate: {$ref: "#/components/schemas/MigrationEstimate"}
     StorageAnswer:
-      description: Whether a storage that runs on a host can do without that host now. Agents of 0.4 give none.
+      description: Whether a storage that runs on a host can do without that host now. 
       type: object
       required: [host, storage, mayGo, text]
       properties:
@@ -1532,7 +1532,7 @@ components:
           enum: [measured, link, assumed]
           description: The rate is that of the host's latest migration, the speed of its link, or 1 Gbit/s
     MigrationProgress:
-      description: A migration that recovery has ordered and that is sending memory. Agents of 0.4 report none.
+      description: A migration that recovery has ordered and that is sending memory. 
       type: object
       required: [vm, name, host, destination, totalBytes, remainingBytes, bytesPerSecond, dirtyBytesPerSecond,
                  throttlePercent, elapsedMs, sinceProgressMs]
@@ -2071,9 +2071,9 @@ components:
         permits: {type: array, items: {$ref: "#/components/schemas/Permit"}, description: "From and to it"}
         incident: {$ref: "#/components/schemas/Incident", description: "Absent unless it has failed"}
         vmConditions:
-          type: [array, "null"]
+          type: array
           items: {$ref: "#/components/schemas/VmCondition"}
-          description: "The VMs that are on it or were last; null from a coordinator of an earlier release"
+          description: "The VMs that are on it or were last"
     Decisions:
       description: "Each list newest first. The first release has no fence requests."
       type: object
@@ -2317,7 +2317,6 @@ components:
           description: "Whether it tells of something that went wrong. An allow is a permit, not yet a start"
         text: {type: string}
     CellHosts:
-      description: "Coordinators of earlier releases leave out the nullable parts."
       type: object
       required: [cell, verdict, problems, hosts, claims, permits]
       properties:
@@ -2410,9 +2409,7 @@ components:
           description: "Of a silent host: the names of its VMs by UUID"
         cluster: {oneOf: [{$ref: "#/components/schemas/Cluster"}, {type: "null"}]}
         seenBy: {type: array, items: {$ref: "#/components/schemas/Sighting"}}
-        condition:
-          oneOf: [{$ref: "#/components/schemas/HostCondition"}, {type: "null"}]
-          description: "Null from a coordinator of an earlier release"
+        condition: {$ref: "#/components/schemas/HostCondition"}
     Incarnation:
       type: object
       required: [counter, gone]

@@ -56,8 +56,7 @@ final class PlacementLoad implements IntSupplier {
                     .sum();
             RecoveryCalls.Feed feed = new RecoveryCalls.Feed(
                     RecoveryCalls.Cursor.START, new Catalog.Changes(entries, List.of(), List.of()));
-            RecoveryCalls.Survey survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null)
-                    .with(List.<RecoveryCalls.Obstacle>of());
+            RecoveryCalls.Survey survey = RecoveryCalls.Survey.EMPTY.with(List.<RecoveryCalls.Obstacle>of());
             planner.reported(
                     host,
                     new RecoveryCalls.Report(

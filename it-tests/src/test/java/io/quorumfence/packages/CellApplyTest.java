@@ -132,7 +132,7 @@ class CellApplyTest {
         spare.define("vm4");
         spare.await("virsh start vm4");
         changeTheWatchdogTimeoutThroughADrain(spare);
-        cell.host(1).await("! qf vm list --all | grep 'vm4.*running'");
+        cell.host(1).await("! qf vms | grep 'vm4.*running'");
         assertThat(apply(FILE, "")).contains("take kvm4 out of the cell");
         spare.run("virsh start vm4; [ ! -e /etc/quorumfence/mac.key ]; ! systemctl is-active quorumfence-agent");
         assertThat(refused(SystemdCell.cellFile(4, 3), "")).contains("would stop the VMs that run there");

@@ -93,7 +93,7 @@ class StorageChangesTest {
         assertThat(cell.qemuPids()).isEqualTo(vms);
 
         third.run("virsh start vm4");
-        first.await("qf vm list --all | grep 'kvm3.*vm4.*running'");
+        first.await("qf vms | grep 'kvm3.*vm4.*running'");
         awaitOnlyTheAlertAboutEtcd();
         first.fault("quorum2", "hang");
         second.fault("quorum2", "hang");

@@ -8,7 +8,6 @@ package io.quorumfence.model;
  *     recent one makes the request count as seen (rule 19b)
  * @param standIn the sender is the host's stand-in, so its agent is away or stalled
  * @param noVms the stand-in has lately found no VM's process on its host
- * @param takesMessages the sender understands a {@link PeerMessage}
  * @param votes the sender is a stand-in that gives opinions and promises
  */
 public record AckRequest(
@@ -24,83 +23,4 @@ public record AckRequest(
         Terms terms,
         boolean standIn,
         boolean noVms,
-        boolean takesMessages,
-        boolean votes) {
-    public AckRequest(
-            HostId from,
-            HostId to,
-            Incarnation incarnation,
-            HostPhase phase,
-            long sequence,
-            long echo,
-            long recordVersion,
-            int membership,
-            long epoch,
-            Terms terms,
-            boolean standIn,
-            boolean noVms) {
-        this(
-                from,
-                to,
-                incarnation,
-                phase,
-                sequence,
-                echo,
-                recordVersion,
-                membership,
-                epoch,
-                terms,
-                standIn,
-                noVms,
-                false,
-                false);
-    }
-
-    public AckRequest(
-            HostId from,
-            HostId to,
-            Incarnation incarnation,
-            HostPhase phase,
-            long sequence,
-            long echo,
-            long recordVersion,
-            int membership,
-            long epoch,
-            Terms terms,
-            boolean standIn) {
-        this(from, to, incarnation, phase, sequence, echo, recordVersion, membership, epoch, terms, standIn, false);
-    }
-
-    /** From an agent. */
-    public AckRequest(
-            HostId from,
-            HostId to,
-            Incarnation incarnation,
-            HostPhase phase,
-            long sequence,
-            long echo,
-            long recordVersion,
-            int membership,
-            long epoch,
-            Terms terms) {
-        this(from, to, incarnation, phase, sequence, echo, recordVersion, membership, epoch, terms, false);
-    }
-
-    public AckRequest takingMessages() {
-        return new AckRequest(
-                from,
-                to,
-                incarnation,
-                phase,
-                sequence,
-                echo,
-                recordVersion,
-                membership,
-                epoch,
-                terms,
-                standIn,
-                noVms,
-                true,
-                votes);
-    }
-}
+        boolean votes) {}

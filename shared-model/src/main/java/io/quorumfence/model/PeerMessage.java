@@ -4,8 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A datagram that is no part of a renewal. Agents up to 0.4 log it as malformed, so no host sends one to a peer whose
- * requests lack {@link AckRequest#takesMessages}.
+ * A datagram that is no part of a renewal.
  */
 public sealed interface PeerMessage {
     HostId from();

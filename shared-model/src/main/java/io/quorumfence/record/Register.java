@@ -29,7 +29,7 @@ public final class Register {
 
     private final Seat seat;
     private final MembershipCheck membership;
-    private final Proposer proposer;
+    final Proposer proposer;
     private final OwnWrites writes;
     /** Storages on which the own block does not show the last decision of this host yet. */
     private final Set<StorageId> toTell = new HashSet<>();

@@ -35,7 +35,9 @@ public final class DatagramCodec {
      */
     private static final int ROUNDED_LEASE = 4;
 
+    /** Always set, because an agent of 0.6 sends no {@link PeerMessage} to a host whose requests lack it. */
     private static final int TAKES_MESSAGES = 8;
+
     private static final int VOTES = 16;
 
     private final Seals seals;
@@ -78,7 +80,7 @@ public final class DatagramCodec {
         to.number(request.membership());
         to.number(request.epoch());
         int flags = (request.standIn() ? FROM_STAND_IN : 0) | (request.noVms() ? NO_VMS : 0);
-        flags |= (request.takesMessages() ? TAKES_MESSAGES : 0) | (request.votes() ? VOTES : 0);
+        flags |= TAKES_MESSAGES | (request.votes() ? VOTES : 0);
         Terms terms = request.terms();
         if (terms.isAlone() && terms.selfNs() < Long.MAX_VALUE) {
             flags |= ROUNDED_LEASE;
@@ -173,7 +175,6 @@ public final class DatagramCodec {
                 readTerms(from, flags),
                 (flags & FROM_STAND_IN) != 0,
                 (flags & NO_VMS) != 0,
-                (flags & TAKES_MESSAGES) != 0,
                 (flags & VOTES) != 0);
     }
 

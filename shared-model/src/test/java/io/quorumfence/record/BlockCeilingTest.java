@@ -94,7 +94,7 @@ class BlockCeilingTest {
         void settle() {
             Map<HostId, Slot<BallotBlock>> all = new HashMap<>();
             cell.members().forEach(host -> all.put(host, Slot.of(BallotBlock.of(cell))));
-            while (register.want(ONE).isPresent()) {
+            while (!register.proposer.requests.isEmpty()) {
                 RegisterWant want = register.want(ONE).orElseThrow();
                 if (want instanceof RegisterWant.Round round) {
                     blocks.sealBallot(0, 0, 1, new Ballots(blocks).pack(round.block()));

@@ -42,7 +42,7 @@ class BlockRoomTest {
     }
 
     private List<RegisterOutcome> settle() {
-        while (register.want(ONE).isPresent()) {
+        while (!register.proposer.requests.isEmpty()) {
             RegisterWant want = register.want(ONE).orElseThrow();
             mine = want instanceof RegisterWant.Round round ? round.block() : mine;
             assertThat(bytes(mine)).isLessThanOrEqualTo(20 * ENTRY);

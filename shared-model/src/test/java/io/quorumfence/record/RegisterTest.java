@@ -56,7 +56,7 @@ class RegisterTest extends RegisterFixture {
         answerBoth(3);
 
         assertThat(register.takeOutcomes()).containsExactly(new RegisterOutcome.Decided(7, next(FIRST, JOIN)));
-        assertThat(register.want(S1)).isEmpty();
+        assertThat(register.proposer.requests.isEmpty()).isTrue();
     }
 
     /** What bench/README.md counts with: the same in every cell, however many blocks are read. */
@@ -306,7 +306,7 @@ class RegisterTest extends RegisterFixture {
 
         assertThat(register.knownVersion()).isEqualTo(2);
         assertThat(twin.knownVersion()).isEqualTo(1);
-        assertThat(twin.want(S1)).isPresent();
+        assertThat(twin.proposer.requests.isEmpty()).isFalse();
         assertThat(twin.takeOutcomes()).isEmpty();
     }
 }

@@ -77,7 +77,19 @@ class DatagramProperties {
         AckRequest like = new Samples(1).request();
         HostId name = new HostId("h".repeat(63));
         AckRequest longest = new AckRequest(
-                name, name, like.incarnation(), like.phase(), huge, -1, huge, Integer.MAX_VALUE, huge, terms);
+                name,
+                name,
+                like.incarnation(),
+                like.phase(),
+                huge,
+                -1,
+                huge,
+                Integer.MAX_VALUE,
+                huge,
+                terms,
+                false,
+                false,
+                false);
         assertThat(codec.encode(longest).length).isLessThan(DatagramCodec.MAX_BYTES);
     }
 }

@@ -135,7 +135,6 @@ final class Samples {
                 terms(),
                 below(2) == 0,
                 below(2) == 0,
-                below(2) == 0,
                 below(2) == 0);
     }
 

@@ -5,7 +5,6 @@ import io.quorumfence.coordinator.core.Basis;
 import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.StartQuestion;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
@@ -66,13 +65,9 @@ public interface AgentCalls {
                 new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_TOO_OLD.code(), "upgrade its agent first"));
     }
 
-    /** Ends the agent's distrust of a host's fence devices. An implementation without it refuses. */
-    default Future<TrustAnswer> trustDevices(AgentAddress agent, HostId host, String by, String why) {
-        return Future.succeededFuture(TrustAnswer.refused(agent, AgentRefusal.tooOld(Capability.DEVICE_TRUST)));
-    }
+    /** Ends the agent's distrust of a host's fence devices.  */
+    Future<TrustAnswer> trustDevices(AgentAddress agent, HostId host, String by, String why);
 
-    /** Puts the host on hold for so long from now; 0 releases it. An implementation without holds refuses. */
-    default Future<HoldAnswer> hold(AgentAddress agent, long forMs, String by) {
-        return Future.succeededFuture(HoldAnswer.TOO_OLD);
-    }
+    /** Puts the host on hold for so long from now; 0 releases it.  */
+    Future<HoldAnswer> hold(AgentAddress agent, long forMs, String by);
 }

@@ -1,6 +1,5 @@
 package io.quorumfence.coordinator.agents;
 
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.wire.api.AgentResponses;
 import io.quorumfence.wire.api.InvalidMessage;
@@ -13,11 +12,12 @@ import io.vertx.ext.web.client.HttpResponse;
  * @param status the HTTP status that the coordinator gives its own caller
  */
 record AgentRefusal(int status, String code, String detail) {
-    /** Reads any answer but the expected one. An agent that lacks the capability does not know the path. */
-    static AgentRefusal of(HttpResponse<Buffer> response, Capability needed) {
+    /** Reads any answer but the expected one. An agent that does not know the path is too old. */
+    static AgentRefusal of(HttpResponse<Buffer> response) {
         int status = response.statusCode();
         if (status == 404) {
-            return tooOld(needed);
+            return new AgentRefusal(
+                    409, ApiRefusal.AGENT_TOO_OLD.code(), "its agent is too old; upgrade it to 0.6.0 first");
         }
         try {
             var problem = Answers.read(response, AgentResponses.Problem.class);
@@ -25,13 +25,6 @@ record AgentRefusal(int status, String code, String detail) {
         } catch (InvalidMessage e) {
             return unreadable(status);
         }
-    }
-
-    static AgentRefusal tooOld(Capability needed) {
-        return new AgentRefusal(
-                409,
-                ApiRefusal.AGENT_TOO_OLD.code(),
-                "its agent is too old; upgrade it to release " + needed.release() + " or later");
     }
 
     static AgentRefusal unreadable(int status) {

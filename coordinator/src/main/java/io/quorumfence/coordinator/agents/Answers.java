@@ -9,7 +9,6 @@ import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.HostAnswer.Word;
 import io.quorumfence.coordinator.core.PermitAnswer;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.VmId;
 import io.quorumfence.wire.api.AgentResponses;
 import io.quorumfence.wire.api.InvalidMessage;
@@ -151,15 +150,15 @@ final class Answers {
         if (response.statusCode() == 200) {
             return new ReleaseAnswer(200, "", "");
         }
-        AgentRefusal refusal = AgentRefusal.of(response, Capability.GATE);
+        AgentRefusal refusal = AgentRefusal.of(response);
         return new ReleaseAnswer(refusal.status(), refusal.code(), refusal.by(agent));
     }
 
-    static ConfirmAnswer confirmed(AgentAddress agent, HttpResponse<Buffer> response, Capability needed) {
+    static ConfirmAnswer confirmed(AgentAddress agent, HttpResponse<Buffer> response) {
         if (response.statusCode() == 202) {
             return new ConfirmAnswer(agent.host(), "", "");
         }
-        AgentRefusal refusal = AgentRefusal.of(response, needed);
+        AgentRefusal refusal = AgentRefusal.of(response);
         return new ConfirmAnswer(agent.host(), refusal.code(), refusal.detail());
     }
 
@@ -169,7 +168,7 @@ final class Answers {
         try {
             return response.statusCode() == 200
                     ? done.apply(read(response, body))
-                    : refused.apply(AgentRefusal.of(response, Capability.GATE));
+                    : refused.apply(AgentRefusal.of(response));
         } catch (InvalidMessage e) {
             return refused.apply(AgentRefusal.unreadable(200));
         }

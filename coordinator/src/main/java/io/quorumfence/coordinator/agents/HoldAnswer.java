@@ -1,6 +1,5 @@
 package io.quorumfence.coordinator.agents;
 
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.HostRefusal;
 import io.vertx.core.buffer.Buffer;
@@ -14,7 +13,6 @@ import io.vertx.ext.web.client.HttpResponse;
  */
 public record HoldAnswer(String code, String detail, boolean mayHaveChanged) {
     public static final HoldAnswer ACCEPTED = new HoldAnswer("", "", true);
-    public static final HoldAnswer TOO_OLD = of(AgentRefusal.tooOld(Capability.HOLD));
 
     public static HoldAnswer silent(String why, boolean mayHaveChanged) {
         return new HoldAnswer(
@@ -22,7 +20,7 @@ public record HoldAnswer(String code, String detail, boolean mayHaveChanged) {
     }
 
     static HoldAnswer of(HttpResponse<Buffer> response) {
-        return response.statusCode() == 200 ? ACCEPTED : of(AgentRefusal.of(response, Capability.HOLD));
+        return response.statusCode() == 200 ? ACCEPTED : of(AgentRefusal.of(response));
     }
 
     private static HoldAnswer of(AgentRefusal refusal) {

@@ -6,7 +6,6 @@ import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.core.StorageRound;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -214,7 +213,7 @@ public final class HttpAgentCalls implements AgentCalls {
                 response -> response.statusCode() == 200
                         ? Optional.empty()
                         : Optional.of("it answered " + response.statusCode() + ": "
-                                + AgentRefusal.of(response, Capability.GATE).detail()),
+                                + AgentRefusal.of(response).detail()),
                 cause -> Optional.of(Answers.trouble(cause, limits.permitMs())));
     }
 
@@ -248,13 +247,12 @@ public final class HttpAgentCalls implements AgentCalls {
     public Future<ConfirmAnswer> confirmDead(AgentAddress agent, OperatorSays word) {
         var body = new AgentRequests.ConfirmDead(
                 word.host(), word.counter(), word.bootId(), word.by(), word.why(), word.overridesStorm());
-        return tell(agent, "/v1/hosts/" + word.host() + "/confirm-dead", body, Capability.GATE);
+        return tell(agent, "/v1/hosts/" + word.host() + "/confirm-dead", body);
     }
 
     @Override
     public Future<ConfirmAnswer> fence(AgentAddress agent, HostId host, String by, String why) {
-        return tell(
-                agent, "/v1/hosts/" + host + "/fence", new AgentRequests.Fence(host, by, why), Capability.FENCE_ORDER);
+        return tell(agent, "/v1/hosts/" + host + "/fence", new AgentRequests.Fence(host, by, why));
     }
 
     @Override
@@ -272,13 +270,13 @@ public final class HttpAgentCalls implements AgentCalls {
                         Answers.trouble(cause, limits.permitMs())));
     }
 
-    private Future<ConfirmAnswer> tell(AgentAddress agent, String path, Record body, Capability needed) {
+    private Future<ConfirmAnswer> tell(AgentAddress agent, String path, Record body) {
         return call(
                 agent,
                 path,
                 limits.permitMs(),
                 body,
-                response -> Answers.confirmed(agent, response, needed),
+                response -> Answers.confirmed(agent, response),
                 cause -> new ConfirmAnswer(
                         agent.host(), ApiRefusal.AGENT_SILENT.code(), Answers.trouble(cause, limits.permitMs())));
     }

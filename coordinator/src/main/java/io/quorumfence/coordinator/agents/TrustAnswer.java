@@ -1,8 +1,6 @@
 package io.quorumfence.coordinator.agents;
 
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.wire.api.AgentResponses;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.vertx.core.buffer.Buffer;
@@ -16,7 +14,7 @@ import io.vertx.ext.web.client.HttpResponse;
 public record TrustAnswer(HostId agent, boolean wasDistrusted, String code, String detail) {
     static TrustAnswer of(AgentAddress agent, HttpResponse<Buffer> response) {
         if (response.statusCode() != 200) {
-            return refused(agent, AgentRefusal.of(response, Capability.DEVICE_TRUST));
+            return refused(agent, AgentRefusal.of(response));
         }
         try {
             boolean was =
@@ -31,8 +29,7 @@ public record TrustAnswer(HostId agent, boolean wasDistrusted, String code, Stri
         return new TrustAnswer(agent.host(), false, refusal.code(), refusal.detail());
     }
 
-    /** An older agent keeps no distrust that an operator has to clear. */
     public boolean isSettled() {
-        return code.isEmpty() || ApiRefusal.AGENT_TOO_OLD.is(code);
+        return code.isEmpty();
     }
 }

@@ -10,7 +10,6 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.recovery.HostUsage;
-import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,7 +65,7 @@ final class HostLoads {
             planner.capacity(host).filter(capacity -> capacity.totalMiB() > 0).ifPresent(capacity -> {
                 List<VmEntry> vms = running.getOrDefault(host, List.of());
                 Optional<HostUsage> usage =
-                        Optional.ofNullable(capacity.survey()).map(RecoveryCalls.Survey::usage);
+                        Optional.ofNullable(capacity.survey().usage());
                 loads.add(new UsageReport.HostLoad(
                         host.value(),
                         capacity.totalMiB(),

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.condition.PlannedVms;
+import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.core.recovery.intent.Request;
@@ -38,7 +39,7 @@ final class IntentApi {
     private static final long LOOK_MS = 50;
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final Duration WAIT_MAX = Duration.ofMinutes(5);
-    /** For the stop of a VM that does not run, where an older {@code qf} takes any 200 as final. */
+    /** For the stop of a VM that does not run, where a 200 is final. */
     private static final Duration WAIT_UNTIL_OFF = Duration.ofSeconds(70);
     /** Longer than a draft lasts. */
     private static final long ACCEPT_NS = TimeUnit.SECONDS.toNanos(30);
@@ -173,9 +174,24 @@ final class IntentApi {
         if (wish.host() != null && !view.hosts().contains(wish.host())) {
             Reply.refusal(404, ApiRefusal.UNKNOWN_HOST, "the cell has no host " + wish.host())
                     .send(call);
-        } else {
-            await(loop.ask(vm, wish, author, inService), wait.toNanos());
+            return;
         }
+        Stream<HostId> involved = Stream.concat(
+                Stream.ofNullable(wish.host()),
+                catalog
+                        .vm(vm)
+                        .filter(entry -> CellFacts.of(view)
+                                .filter(facts -> entry.state() == VmEntry.State.RUNNING && !facts.isDown(entry))
+                                .isPresent())
+                        .map(entry -> entry.at().host())
+                        .stream());
+        loop.planner()
+                .firstTooOld(involved)
+                .ifPresentOrElse(
+                        host -> Reply.refusal(
+                                        409, ApiRefusal.AGENT_TOO_OLD, "the agent of " + host + " is older than 0.6")
+                                .send(call),
+                        () -> await(loop.ask(vm, wish, author, inService), wait.toNanos()));
     }
 
     /** The stop and the migration of a running VM are answered as soon as they are accepted. */
@@ -224,7 +240,7 @@ final class IntentApi {
         };
     }
 
-    /** An older {@code qf vm migrate} reports success only if host and destination are equal. */
+    /** A caller knows a success by equal host and destination. */
     private Reply placed(Request request, VmEntry entry, String done, String open) {
         Optional<VmIntent.Result> end = request.outcome();
         String host = end.map(VmIntent.Result::host).orElse(entry.home()).value();

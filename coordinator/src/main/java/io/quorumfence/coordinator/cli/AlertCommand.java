@@ -66,11 +66,6 @@ final class AlertCommand {
                             "/v1/notifications/test" + Text.inCell(cell.name),
                             new JsonObject(),
                             Duration.ofSeconds(90));
-            if (answer.status() == 404) {
-                throw new CliFault(
-                        Exit.UNAVAILABLE,
-                        "the coordinator at " + address + " is of an earlier release, and sends no notifications");
-            }
             if (answer.status() != 200) {
                 throw CoordinatorClient.fault(answer);
             }

@@ -120,7 +120,7 @@ final class BalanceCommand implements Callable<Integer> {
         if (answer.status() != 200) {
             throw Received.fault(answer, "BALANCE STOPPED before " + names + ": ");
         }
-        Wait.Look<IntentState> result = waiting.forIntent(answer, cell.name, OlderCoordinator.migrating(first));
+        Wait.Look<IntentState> result = waiting.forIntent(answer, cell.name);
         if (result.exit() == Exit.PENDING) {
             throw new CliFault(
                     Exit.PENDING,

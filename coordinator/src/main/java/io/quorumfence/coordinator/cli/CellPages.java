@@ -20,15 +20,11 @@ final class CellPages {
                 cell);
     }
 
-    /** The conditions of all VMs; none from a coordinator of an earlier release. */
+    /** The conditions of all VMs. */
     static List<VmListing.CellVms> conditions(CoordinatorClient client, boolean withStopped) {
-        CoordinatorClient.Answer answer = client.look(withStopped ? "/v1/vms?stopped=true" : "/v1/vms");
-        if (answer.status() != 200 && answer.status() != 404) {
-            throw CoordinatorClient.fault(answer);
-        }
-        return answer.status() == 404
-                ? List.of()
-                : Received.of(answer.body(), VmListing.class).value().cells();
+        return Received.of(client.get(withStopped ? "/v1/vms?stopped=true" : "/v1/vms"), VmListing.class)
+                .value()
+                .cells();
     }
 
     /** Refuses a name that selected no cell. */

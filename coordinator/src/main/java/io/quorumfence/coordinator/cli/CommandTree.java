@@ -48,12 +48,11 @@ final class CommandTree {
     private static final List<String> FOR_PROGRAMS =
             List.of("start-request", "fence-request", "cancel", "redeem", "permit", "decisions", "generate-completion");
 
-    /** They keep working, but qf cell apply and qf vms have taken their place in the help. */
-    private static final Set<String> SUPERSEDED =
-            Set.of("qf cell add-host", "qf cell remove-host", "qf cell connect", "qf vm list");
+    /** They keep working, but qf cell apply has taken their place in the help. */
+    private static final Set<String> SUPERSEDED = Set.of("qf cell add-host", "qf cell remove-host");
     /** Without the agent's package these end with exit code 69, where an unknown command ends with 64. */
     private static final Pattern OF_AGENT = Pattern.compile("(record|replay|report|config|doctor|keys|storage(-init)?"
-            + "|cell (init|apply|enforce|rejoin|connect|show|disable|enable|backup|restore)"
+            + "|cell (init|apply|enforce|rejoin|show|disable|enable|backup|restore)"
             + "|vm (dumpxml|edit|define)|power check)(?= |$)");
 
     private CommandTree() {}

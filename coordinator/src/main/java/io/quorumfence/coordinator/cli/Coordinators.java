@@ -37,8 +37,7 @@ record Coordinators(List<URI> addresses, String advice, List<URI> further) {
         List<URI> all = Stream.concat(saved.stream(), cell.stream()).distinct().toList();
         String advice = all.isEmpty() ? BY_HAND : CHECK;
         if (cell.isEmpty() && files.isOnCellHost()) {
-            advice = "this host has no list of its cell's coordinators: run qf cell connect CELL-FILE once, or "
-                    + BY_HAND;
+            advice = "this host has no list of its cell's coordinators: run qf cell apply CELL-FILE, or " + BY_HAND;
         }
         return new Coordinators(all.isEmpty() ? List.of(DEFAULT) : all, advice, files.furtherCellCoordinators());
     }

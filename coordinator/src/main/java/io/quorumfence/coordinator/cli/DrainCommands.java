@@ -110,7 +110,7 @@ final class DrainCommands {
             return cell.vms().stream().filter(vm -> occupies(vm, host)).toList();
         }
 
-        /** Empty until the host's agent knows of the drain. An older agent never says. */
+        /** Empty until the host's agent knows of the drain.  */
         private static Optional<List<String>> shutOff(Recovery.CellRecovery cell, String host) {
             return cell.drained().stream()
                     .filter(drain -> host.equals(drain.host()))
@@ -226,14 +226,13 @@ final class DrainCommands {
         String cell = answer.value().cell();
         Predicate<Recovery.AwayVm> isDue =
                 vm -> vm.home().equals(host) && !vm.state().equals("stays");
-        List<String> due = Text.orNone(MoveWait.look(qf, cell).away()).stream()
+        List<String> due = MoveWait.look(qf, cell).away().stream()
                 .filter(isDue)
                 .map(Recovery.AwayVm::vm)
                 .toList();
         Wait.Look<Recovery.CellRecovery> result = waiting.until(Wait.PATIENCE, () -> {
             Recovery.CellRecovery now = MoveWait.look(qf, cell);
-            List<Recovery.AwayVm> open =
-                    Text.orNone(now.away()).stream().filter(isDue).toList();
+            List<Recovery.AwayVm> open = now.away().stream().filter(isDue).toList();
             return new Wait.Look<>(
                     now,
                     now.current() && open.isEmpty(),
@@ -245,7 +244,7 @@ final class DrainCommands {
                 .filter(vm -> vm.host().equals(host) && due.contains(vm.vm()))
                 .map(PlannedVm::name)
                 .toList();
-        List<Recovery.AwayVm> away = Text.orNone(result.value().away()).stream()
+        List<Recovery.AwayVm> away = result.value().away().stream()
                 .filter(vm -> vm.home().equals(host))
                 .toList();
         List<String> lines = new ArrayList<>(heading);

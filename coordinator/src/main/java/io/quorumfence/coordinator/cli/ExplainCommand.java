@@ -5,7 +5,6 @@ import io.quorumfence.coordinator.view.FenceVerdict;
 import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.StartAnswer;
 import io.quorumfence.coordinator.view.VmStory;
-import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.json.JsonObject;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -37,10 +36,6 @@ final class ExplainCommand {
             @Parameters(paramLabel = "VM", description = "UUID or name") String named,
             @Option(names = "--cell", paramLabel = "CELL") @Nullable String cell) {
         CoordinatorClient.Answer answer = qf.client().look("/v1/vms/" + Text.encoded(named) + Text.inCell(cell));
-        if (ApiRefusal.NOT_FOUND.is(answer.text("code"))) {
-            throw new CliFault(
-                    Exit.UNAVAILABLE, "this coordinator is of an earlier release; use its own qf, or qf decisions");
-        }
         if (answer.status() != 200) {
             throw CoordinatorClient.fault(answer);
         }

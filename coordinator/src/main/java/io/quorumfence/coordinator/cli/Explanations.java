@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** A host and a VM in plain sentences. */
 final class Explanations {
@@ -88,9 +87,7 @@ final class Explanations {
     }
 
     static String hostState(Host host) {
-        return host.condition() == null
-                ? host.host() + " is in state " + host.state() + "."
-                : host.condition().text();
+        return host.condition().text();
     }
 
     static List<String> host(HostDetail detail) {
@@ -125,9 +122,8 @@ final class Explanations {
     }
 
     static String observer(Host host, Host.Sighting seen) {
-        boolean isExplained = host.condition() != null
-                && (host.condition().state() == HostState.FENCED
-                        || host.condition().suspendedForMs() != null);
+        boolean isExplained = (host.condition().state() == HostState.FENCED
+                || host.condition().suspendedForMs() != null);
         return seen.who() + (seen.suspected() ? " suspects it." : " does not suspect it.") + " Last seen on storage: "
                 + Text.age(seen.storageAgeMs()) + ", on the network: " + Text.age(seen.networkAgeMs()) + "."
                 + Phrases.ended(
@@ -136,8 +132,8 @@ final class Explanations {
                                 : "");
     }
 
-    static Optional<String> suspension(@Nullable HostCondition host) {
-        return host == null || host.suspendedForMs() == null
+    static Optional<String> suspension(HostCondition host) {
+        return host.suspendedForMs() == null
                 ? Optional.empty()
                 : Optional.of("A hold suspends the failover of " + host.host() + " until "
                         + Text.timeIn(host.suspendedForMs()) + ".");

@@ -1,7 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.view.Claim;
-import io.quorumfence.coordinator.view.Failover;
 import io.quorumfence.coordinator.view.Host;
 import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.terminal.Terminal;
@@ -44,9 +43,7 @@ record FencingDialog(Qf qf, NamedHost host, long usualMs) {
     /** @param limit in seconds; null for the default */
     int awaitProof(long counter, @Nullable Integer limit) {
         Received<HostDetail> shown = look();
-        long roundMs = Optional.ofNullable(shown.value().failover())
-                .map(Failover::storageRoundMs)
-                .orElse(0L);
+        long roundMs = shown.value().failover().storageRoundMs();
         long limitMs = limit == null ? usualMs + ROUNDS_PER_PROOF * roundMs : TimeUnit.SECONDS.toMillis(limit);
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
         while (proof(shown.value(), counter).isEmpty() && System.nanoTime() < endNs) {

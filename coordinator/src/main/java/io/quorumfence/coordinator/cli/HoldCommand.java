@@ -3,7 +3,6 @@ package io.quorumfence.coordinator.cli;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
-import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.Phrases;
 import java.time.Duration;
 import java.util.List;
@@ -52,9 +51,6 @@ final class HoldCommand implements Runnable {
                                         ? new Requests.HoldRelease(by.name, why)
                                         : new Requests.Hold(duration, by.name, why)),
                         Duration.ZERO);
-        if (ApiRefusal.NOT_FOUND.is(answer.text("code"))) {
-            throw new CliFault(Exit.UNAVAILABLE, "this coordinator is of an earlier release, which has no hold");
-        }
         if (answer.status() != 200) {
             throw Received.fault(answer, release ? "NOT released everywhere: " : "hold NOT confirmed: ");
         }

@@ -1,6 +1,5 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.CellStatus;
 import io.quorumfence.coordinator.view.Host;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostDetail;
@@ -27,21 +26,12 @@ final class HostScreens {
     private HostScreens() {}
 
     static List<String> cell(Hosts.CellHosts cell) {
-        List<String> lines = new ArrayList<>();
-        CellStatus status = cell.status();
-        if (status != null) {
-            lines.addAll(StatusScreen.of(status, true));
-        } else {
-            lines.add(StatusScreen.verdict(cell.verdict(), cell.cell()));
-            lines.addAll(Text.indented(cell.problems()));
-            Optional.ofNullable(cell.failover()).map(StatusScreen::failover).ifPresent(lines::addAll);
-        }
+        List<String> lines = new ArrayList<>(StatusScreen.of(cell.status(), true));
         lines.add("");
         lines.addAll(table(cell));
         lines.add("");
-        Optional.ofNullable(cell.failover())
-                .ifPresent(outlook ->
-                        lines.add("A round on the quorum storages takes " + Text.span(outlook.storageRoundMs()) + "."));
+        lines.add("A round on the quorum storages takes "
+                + Text.span(cell.failover().storageRoundMs()) + ".");
         lines.add(
                 cell.recordVersion() == null
                         ? "No agent shows the cell record."
@@ -58,7 +48,7 @@ final class HostScreens {
         for (Host host : cell.hosts()) {
             table.row(
                     host.host(),
-                    state(host) + (host.condition() != null && host.condition().drained() ? ", drained" : ""),
+                    state(host) + (host.condition().drained() ? ", drained" : ""),
                     vms(host),
                     host.leaseRemainingMs() == null || host.presentVms().isEmpty()
                             ? "-"
@@ -96,9 +86,7 @@ final class HostScreens {
     }
 
     private static String state(Host host) {
-        return host.condition() == null
-                ? host.state()
-                : host.condition().state().word();
+        return host.condition().state().word();
     }
 
     private static String youngest(Host host, Function<Host.Sighting, @Nullable Long> age) {
@@ -113,12 +101,12 @@ final class HostScreens {
         if (host.presentVms().isPresent()) {
             return host.presentVms().get().size() + (Boolean.TRUE.equals(host.vmsComplete()) ? "" : " or more");
         }
-        return host.condition() == null ? "?" : String.valueOf(host.condition().vms());
+        return String.valueOf(host.condition().vms());
     }
 
     private static String selfFencing(Host host) {
         HostCondition condition = host.condition();
-        if (condition == null || condition.state() == HostState.FENCED || condition.state() == HostState.SHUT_DOWN) {
+        if (condition.state() == HostState.FENCED || condition.state() == HostState.SHUT_DOWN) {
             return "-";
         }
         return switch (condition.selfFencing()) {
@@ -159,11 +147,10 @@ final class HostScreens {
         Host host = detail.summary();
         List<String> lines = new ArrayList<>();
         lines.add(state(host).toUpperCase(Locale.ROOT) + "  host " + host.host() + " of cell " + detail.cell());
-        if (host.condition() != null) {
-            lines.add("  " + host.condition().text());
-            lines.addAll(Text.indented(StatusScreen.next(host.condition().nextStep())));
-            host.condition().alerts().forEach(alert -> lines.add("  ! " + alert.text() + " [" + alert.code() + "]"));
-        }
+
+        lines.add("  " + host.condition().text());
+        lines.addAll(Text.indented(StatusScreen.next(host.condition().nextStep())));
+        host.condition().alerts().forEach(alert -> lines.add("  ! " + alert.text() + " [" + alert.code() + "]"));
         Explanations.suspension(host.condition()).ifPresent(line -> lines.add("  " + line));
         lines.add("  agent: " + host.agent() + Text.after(", ", host.agentDetail()));
         Optional.ofNullable(detail.own()).ifPresent(own -> lines.addAll(Text.indented(own(host, own))));
@@ -205,11 +192,7 @@ final class HostScreens {
 
     private static List<String> vmLines(HostDetail detail) {
         Table table = new Table();
-        if (detail.vmConditions() != null) {
-            detail.vmConditions().forEach(vm -> table.row(vm.name(), vm.state().word(), vm.vm()));
-        } else {
-            Text.orNone(detail.summary().vms()).forEach(vm -> table.row(vm.name(), vm.state(), vm.vm()));
-        }
+        detail.vmConditions().forEach(vm -> table.row(vm.name(), vm.state().word(), vm.vm()));
         List<String> lines = new ArrayList<>(Text.indented(table.lines()));
         lines.add(
                 0,

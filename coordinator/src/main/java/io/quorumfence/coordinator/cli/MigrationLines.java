@@ -36,7 +36,7 @@ final class MigrationLines {
     }
 
     static List<String> among(Recovery.CellRecovery cell, Predicate<MigrationProgress> which) {
-        return of(Text.orNone(cell.migrations()).stream().filter(which).toList());
+        return of(cell.migrations().stream().filter(which).toList());
     }
 
     /** "about 39 min (256.0 GiB at 109.7 MiB/s, the link's speed)". */

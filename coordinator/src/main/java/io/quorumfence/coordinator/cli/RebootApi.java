@@ -32,9 +32,6 @@ record RebootApi(Qf qf, String cell) {
                     "recovery is off, so Quorumfence moves no VM. Use your cloud's maintenance mode, or set"
                             + " recovery.mode in the cell file and run qf cell apply");
         }
-        if (cells.get(0).away() == null) {
-            throw new CliFault(Exit.REFUSED, "this coordinator cannot bring VMs back; upgrade the coordinators first");
-        }
         return new RebootApi(qf, cells.get(0).cell());
     }
 
@@ -66,7 +63,6 @@ record RebootApi(Qf qf, String cell) {
         change(host + "/resume", new Requests.DrainChange(user(), RebootRound.WHY, true));
     }
 
-    /** A coordinator of an earlier release refuses the reports, which changes nothing. */
     RebootReporter reporter() {
         return new RebootReporter((host, report) -> qf.client()
                 .post(

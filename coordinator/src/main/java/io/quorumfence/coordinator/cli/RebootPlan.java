@@ -85,7 +85,7 @@ record RebootPlan(List<String> lines, List<String> stuck) {
 
     /** Without the VMs of the host whose turn has begun, which return before. */
     private static List<VmCondition> inItsTurn(String host, RebootSight cell) {
-        List<String> guests = Text.orNone(cell.recovery().away()).stream()
+        List<String> guests = cell.recovery().away().stream()
                 .filter(vm -> !vm.home().equals(host) && cell.isDrainedForReboot(vm.home()))
                 .map(Recovery.AwayVm::vm)
                 .toList();

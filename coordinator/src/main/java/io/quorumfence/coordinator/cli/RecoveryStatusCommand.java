@@ -49,7 +49,7 @@ final class RecoveryStatusCommand implements Callable<Integer> {
             lines.addAll(List.of("", "Migrating:"));
             lines.addAll(Text.indented(migrations));
         }
-        List<String> away = RecoveryScreens.away(Text.orNone(cell.away()));
+        List<String> away = RecoveryScreens.away(cell.away());
         if (!away.isEmpty()) {
             lines.add("");
             lines.addAll(away);

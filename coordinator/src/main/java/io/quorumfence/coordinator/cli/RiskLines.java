@@ -2,10 +2,8 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.view.RiskSummary;
 import io.quorumfence.model.message.Phrases;
-import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** The lines of {@code qf status} about running VMs that would not come back. Pure. */
 final class RiskLines {
@@ -23,8 +21,7 @@ final class RiskLines {
                     + (hasRecovery ? "qf recovery" : "qf plan --lose HOST") + " lists them");
         }
         if (risks.atRisk() > 0) {
-            lines.addAll(
-                    StatusScreen.next(Objects.requireNonNullElse(risks.nextStep(), RecoveryRefusal.AT_RISK.remedy())));
+            lines.addAll(StatusScreen.next(risks.nextStep()));
         }
         return lines;
     }

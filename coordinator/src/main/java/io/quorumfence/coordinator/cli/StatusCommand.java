@@ -27,10 +27,7 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        CoordinatorClient.Answer brief =
-                all || qf.wantsJson() ? null : qf.client().look("/v1/status");
-        // A coordinator of an earlier release does not serve the path.
-        Health verdict = brief == null || brief.status() == 404 ? inFull() : inBrief(brief);
+        Health verdict = all || qf.wantsJson() ? inFull() : inBrief();
         return switch (verdict) {
             case HEALTHY -> Exit.OK;
             case DEGRADED -> Exit.DEGRADED;
@@ -38,11 +35,8 @@ final class StatusCommand implements Callable<Integer> {
         };
     }
 
-    private Health inBrief(CoordinatorClient.Answer answer) {
-        if (answer.status() != 200) {
-            throw CoordinatorClient.fault(answer);
-        }
-        Received<Status> status = Received.of(answer.body(), Status.class);
+    private Health inBrief() {
+        Received<Status> status = Received.get(qf, "/v1/status", Status.class);
         status.print(
                 qf,
                 lines(
@@ -57,7 +51,7 @@ final class StatusCommand implements Callable<Integer> {
                 qf,
                 lines(
                         hosts.value().cells().stream().map(HostScreens::cell),
-                        Text.orNone(hosts.value().warnings())));
+                        hosts.value().warnings()));
         return hosts.value().verdict();
     }
 

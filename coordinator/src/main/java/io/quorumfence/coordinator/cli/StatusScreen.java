@@ -53,7 +53,7 @@ final class StatusScreen {
         screen.lines.add("");
         screen.lines.addAll(RiskLines.notes(cell.risks()));
         screen.lines.addAll(failover(cell.failover()));
-        if (cell.recovery() != null && !cell.recovery().equals("restart")) {
+        if (!cell.recovery().equals("restart")) {
             screen.lines.add("Recovery is " + cell.recovery()
                     + ": only your cloud or an operator restarts a failed host's VMs.");
         }

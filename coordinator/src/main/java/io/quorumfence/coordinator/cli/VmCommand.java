@@ -1,23 +1,19 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.ClassList;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
-/** {@code qf vm list|class}: which VMs are of another class than protected. */
+/** {@code qf vm}, and {@code qf vm class}. */
 @Command(
         name = "vm",
         description = "VMs: where they run, their classes and their restart policies.",
         subcommands = {
-            VmCommand.ListClasses.class,
             VmCommand.SetClass.class,
             VmStartCommand.class,
             VmStopCommands.ShutDown.class,
@@ -34,66 +30,6 @@ final class VmCommand {
 
     private static String awaited(List<String> hosts) {
         return Text.after("waits for ", String.join(", ", hosts));
-    }
-
-    /** All others are protected. */
-    @Command(
-            name = "list",
-            description = "Lists the VMs whose class is not protected, and who set it. qf vms lists every VM.")
-    static final class ListClasses implements Runnable {
-        @ParentCommand
-        @SuppressWarnings("NullAway.Init")
-        private VmCommand parent;
-
-        @Mixin
-        private CellOption cell = new CellOption();
-
-        @Option(
-                names = {"-a", "--all"},
-                description = "every VM, with its host and state")
-        private boolean all;
-
-        @Spec
-        @SuppressWarnings("NullAway.Init")
-        private CommandSpec spec;
-
-        @Override
-        public void run() {
-            Qf qf = parent.qf;
-            if (all) {
-                VmsCommand.print(qf, cell.name, !qf.wantsJson());
-                return;
-            }
-            Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell.name), ClassList.class);
-            classes.print(qf, lines(classes.value()));
-            if (!qf.wantsJson()) {
-                spec.commandLine().getErr().println("qf: this shows only VMs of a special class; qf vms lists all VMs");
-            }
-        }
-
-        private static List<String> lines(ClassList classes) {
-            Table table = new Table().row("CELL", "VM", "CLASS", "BY", "WHY", "");
-            for (ClassList.CellClasses cell : classes.cells()) {
-                cell.notProtected()
-                        .forEach(vm -> table.row(
-                                cell.cell(),
-                                Text.vm(vm.vm(), vm.vmName()),
-                                vm.vmClass(),
-                                vm.by(),
-                                vm.why(),
-                                awaited(vm.awaited())));
-                Text.orNone(cell.bestEffort())
-                        .forEach(vm -> table.row(
-                                cell.cell(),
-                                Text.vm(vm.vm(), vm.vmName()),
-                                "best-effort",
-                                "libvirt",
-                                "set in its definition",
-                                "seen on " + vm.host()));
-            }
-            List<String> lines = table.lines();
-            return lines.size() > 1 ? lines : List.of("every VM is protected");
-        }
     }
 
     /** The change is decided in the cell record. */

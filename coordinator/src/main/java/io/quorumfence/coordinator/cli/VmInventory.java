@@ -36,7 +36,7 @@ record VmInventory(List<Row> vms, List<String> incomplete) {
      * Name and host are empty where they are not known.
      *
      * @param state libvirt's word, {@code last-seen}, {@code stopped} or {@code unlisted}
-     * @param condition null on a migration's destination, and from a coordinator of an earlier release
+     * @param condition null on a migration's destination
      */
     record Row(
             String cell,

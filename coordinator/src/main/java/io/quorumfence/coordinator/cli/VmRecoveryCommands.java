@@ -144,15 +144,11 @@ final class VmRecoveryCommands {
             Qf qf = RecoveryScreens.root(spec);
             Wait waiting = new Wait(qf, wait.limitNs());
             CoordinatorClient.Answer answer = ask(qf, new Requests.Migration(host, from, audit.by.name, audit.why));
-            if (answer.status() == 400) {
-                // A coordinator of 0.5 refuses the author.
-                answer = ask(qf, new Requests.Migration(host, from));
-            }
             if (answer.status() != 200 || answer.text("state").equals(VmState.STOPPED.word())) {
                 return VmStartCommand.finish(qf, answer, vm, waiting, VmIntent.Goal.MOVE);
             }
             PlannedVm plan = Received.of(answer.body(), PlannedVm.class).value();
-            Wait.Look<IntentState> end = waiting.forIntent(answer, vm.cell(), OlderCoordinator.migrating(plan));
+            Wait.Look<IntentState> end = waiting.forIntent(answer, vm.cell());
             List<String> partners = end.value().partners();
             List<String> lines = new ArrayList<>(end.progress());
             lines.add(
@@ -209,13 +205,7 @@ final class VmRecoveryCommands {
             String done = force
                     ? "VM " + vm.name + " may start from its last known definition"
                     : "the failures of VM " + vm.name + " are cleared";
-            // An older coordinator refuses the field.
-            Received.change(
-                            qf,
-                            vm.path("/retry"),
-                            new Requests.Retry(force ? true : null),
-                            Receipts.VmWithPolicy.class,
-                            "")
+            Received.change(qf, vm.path("/retry"), new Requests.Retry(force), Receipts.VmWithPolicy.class, "")
                     .print(qf, List.of(done + "; qf status shows what follows"));
         }
     }

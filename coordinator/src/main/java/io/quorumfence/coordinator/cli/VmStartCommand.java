@@ -4,13 +4,11 @@ import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.IntentState;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Requests;
-import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.recovery.VmIntent;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,28 +50,19 @@ final class VmStartCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Qf qf = RecoveryScreens.root(spec);
-        long waitNs = StopOptions.nanos("--wait", wait);
-        Wait waiting = new Wait(qf, waitNs);
-        CoordinatorClient.Answer answer = ask(qf, "0s");
+        Wait waiting = new Wait(qf, StopOptions.nanos("--wait", wait));
+        CoordinatorClient.Answer answer = ask(qf);
         // The start of a VM that already runs makes no intent.
         boolean changes = answer.status() != 200 || answer.intent() != null;
-        if (answer.status() == 202 && answer.intent() == null) {
-            // A coordinator of 0.5 tells the outcome only to a call that waits.
-            answer = ask(qf, waitNs > TimeUnit.MINUTES.toNanos(5) ? "5m" : wait);
-        }
-        if (ApiRefusal.NOT_FOUND.is(answer.text("code"))) {
-            throw new CliFault(
-                    Exit.UNAVAILABLE, "this coordinator is of an earlier release; upgrade it, or use virsh start");
-        }
         answer.body().put("changed", changes);
         return finish(qf, answer, vm, waiting, VmIntent.Goal.START);
     }
 
-    private CoordinatorClient.Answer ask(Qf qf, String time) {
+    private CoordinatorClient.Answer ask(Qf qf) {
         return qf.client()
                 .post(
                         vm.path("/start"),
-                        ApiJson.object(new Requests.VmStart(host, from, force, time, audit.by.name, audit.why)),
+                        ApiJson.object(new Requests.VmStart(host, from, force, "0s", audit.by.name, audit.why)),
                         Duration.ZERO);
     }
 
@@ -86,8 +75,7 @@ final class VmStartCommand implements Callable<Integer> {
         JsonObject shown = asked.json();
         int exit = answer.status() == 200 ? Exit.OK : Exit.PENDING;
         if (exit == Exit.PENDING && answer.intent() != null) {
-            Wait.Look<IntentState> end = wait.forIntent(
-                    answer, vm.cell(), new OlderCoordinator(goal, asked.value().vm(), "", TimeUnit.MINUTES.toNanos(3)));
+            Wait.Look<IntentState> end = wait.forIntent(answer, vm.cell());
             IntentState intent = end.value();
             exit = end.exit();
             if (exit == Exit.REFUSED) {

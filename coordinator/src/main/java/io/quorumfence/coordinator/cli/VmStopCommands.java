@@ -3,12 +3,10 @@ package io.quorumfence.coordinator.cli;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.IntentState;
 import io.quorumfence.coordinator.view.Stopping;
-import io.quorumfence.model.recovery.VmIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,11 +17,6 @@ import picocli.CommandLine.Spec;
 
 /** {@code qf vm shutdown|stop VM}. */
 final class VmStopCommands {
-    /** For the agent to notice an end, and to report it. */
-    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(3);
-
-    /** The agent tries for this long to destroy a VM. */
-    private static final long DESTROY_NS = TimeUnit.MINUTES.toNanos(1);
 
     private VmStopCommands() {}
 
@@ -82,24 +75,21 @@ final class VmStopCommands {
         private StopOptions options = new StopOptions();
 
         int shutDown(String deadline) throws InterruptedException {
-            return stop("/shutdown", options.request(deadline), StopOptions.nanos("--deadline", deadline));
+            return stop("/shutdown", options.request(deadline));
         }
 
         int destroy() throws InterruptedException {
-            return stop("/stop", options.request(), DESTROY_NS);
+            return stop("/stop", options.request());
         }
 
-        private int stop(String route, Record body, long limitNs) throws InterruptedException {
+        private int stop(String route, Record body) throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
             Wait wait = new Wait(qf, options.waitNs());
             String path = "/v1/vms/" + Text.encoded(name) + route + Text.inCell(options.cell.name);
             CoordinatorClient.Answer answer = qf.client().post(path, ApiJson.object(body), Duration.ZERO);
             Stopping.VmStop vm = Received.accepted(answer, Stopping.VmStop.class, "VM " + name + ": ")
                     .value();
-            Wait.Look<IntentState> end = wait.forIntent(
-                    answer,
-                    options.cell.name,
-                    new OlderCoordinator(VmIntent.Goal.STOP, vm.vm(), vm.host(), limitNs + REPORT_NS));
+            Wait.Look<IntentState> end = wait.forIntent(answer, options.cell.name);
             switch (end.exit()) {
                 case Exit.OK ->
                     print(qf, vm, "stopped", end.value().changed(), "is off, and stays off until you start it");

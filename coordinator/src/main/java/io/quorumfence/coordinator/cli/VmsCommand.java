@@ -38,13 +38,13 @@ final class VmsCommand implements Runnable {
         print(qf, cell.name, Objects.requireNonNullElse(stopped, !qf.wantsJson()));
     }
 
-    static void print(Qf qf, @Nullable String cell, boolean withStopped) {
+    private static void print(Qf qf, @Nullable String cell, boolean withStopped) {
         Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell), ClassList.class);
         List<Hosts.CellHosts> cells = CellPages.cells(qf.client(), cell);
         VmInventory vms = VmInventory.of(cells, classes.value(), CellPages.conditions(qf.client(), withStopped));
         Set<String> fenced = cells.stream()
                 .flatMap(one -> one.hosts().stream())
-                .filter(host -> host.condition() != null && host.condition().state() == HostState.FENCED)
+                .filter(host -> host.condition().state() == HostState.FENCED)
                 .map(Host::host)
                 .collect(Collectors.toSet());
         Text.print(qf, ApiJson.object(vms), vms.lines(fenced));

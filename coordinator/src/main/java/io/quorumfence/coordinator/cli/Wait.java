@@ -57,15 +57,11 @@ final class Wait {
         }
     }
 
-    /**
-     * Waits for the outcome of the intent that the answer names, at any coordinator.
-     *
-     * @param older stands in while the coordinator does not have the intent
-     */
-    Look<IntentState> forIntent(CoordinatorClient.Answer accepted, @Nullable String cell, OlderCoordinator older)
-            throws InterruptedException {
+    /** Waits for the outcome of the intent that the answer names, at any coordinator. */
+    Look<IntentState> forIntent(CoordinatorClient.Answer accepted, @Nullable String cell) throws InterruptedException {
         return until(Duration.ZERO, () -> {
-            IntentState now = accepted.intent() == null ? older.infer(qf, cell) : read(accepted.intent(), cell, older);
+            // A command that finds nothing to do makes no intent.
+            IntentState now = accepted.intent() == null ? unchanged("done", "") : read(accepted.intent(), cell);
             List<String> progress = now.state().equals("open")
                             && Set.of("migrate", "balance").contains(now.goal())
                     ? MigrationLines.among(
@@ -81,17 +77,20 @@ final class Wait {
         });
     }
 
-    private IntentState read(String id, @Nullable String cell, OlderCoordinator older) {
+    /** A coordinator that has just started may not have the intent yet. */
+    private IntentState read(String id, @Nullable String cell) {
         CoordinatorClient.Answer answer = qf.client().look("/v1/intents/" + Text.encoded(id) + Text.inCell(cell));
-        if (answer.status() == 200 || answer.status() == 404) {
+        if (answer.status() == 200) {
             informedNs = System.nanoTime();
-            return answer.status() == 200
-                    ? Received.of(answer.body(), IntentState.class).value()
-                    : older.infer(qf, cell);
+            return Received.of(answer.body(), IntentState.class).value();
         }
-        if ((answer.status() != 503 && answer.status() != 429) || System.nanoTime() - informedNs > BLIND_NS) {
+        if (!Set.of(404, 429, 503).contains(answer.status()) || System.nanoTime() - informedNs > BLIND_NS) {
             throw CoordinatorClient.fault(answer);
         }
-        return older.open(answer.text("detail"));
+        return unchanged("open", answer.text("detail"));
+    }
+
+    private static IntentState unchanged(String state, String detail) {
+        return new IntentState("", "", "", "", "", 0, state, null, "", detail, false, List.of());
     }
 }

@@ -171,7 +171,7 @@ public record HostAssessment(
                         && sights.stream().anyMatch(sight -> sight.view().phase() == AgentPhase.JOINED);
     }
 
-    /** Any agent may have to ask for that vote, and one of release 0.4 cannot. */
+    /** Any agent may have to ask for that vote, so each must know of it. */
     boolean votesByStandIn() {
         return state == HostState.AGENT_AWAY
                 && sights.stream().allMatch(sight -> sight.view().standInVotes());

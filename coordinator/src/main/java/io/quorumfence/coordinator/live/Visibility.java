@@ -52,10 +52,6 @@ public final class Visibility {
         for (PlaneAge storage : seen.storages()) {
             matrix("Storage " + storage.plane())[row][column] = mark(seen, storage.ageMs());
         }
-        if (seen.storages().isEmpty()) {
-            // Older agents report only the newest heartbeat of all storages.
-            matrix("Storages combined")[row][column] = mark(seen, seen.storageAgeMs());
-        }
     }
 
     private static char mark(HostView seen, @Nullable Long ageMs) {

@@ -126,7 +126,6 @@ public final class NotificationLoop {
                 List.of());
     }
 
-    /** A coordinator of an earlier release refuses, and so takes no part. */
     private void ask(Peers peers, URI address) {
         peers.get(address, "/v1/notifications?cell=" + cell + "&known=" + versions.getOrDefault(address, "none"))
                 .map(json -> ApiReader.read(json, Notifications.class).cells())

@@ -17,7 +17,6 @@ import io.quorumfence.coordinator.core.recovery.intent.Request;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -62,7 +61,6 @@ public final class RecoveryLoop implements GateListener {
     private static final int EFFECT_LOOKS = 30;
     private static final String NO_DEFINITION =
             "no agent that answers has a definition of the VM; boot its host, or define it again";
-    private static final String ONLY_OLDER = "it needs an agent of this release, and none answers; upgrade one";
 
     private final Vertx vertx;
     private final GateLoop gate;
@@ -92,7 +90,7 @@ public final class RecoveryLoop implements GateListener {
         metrics = new RecoveryMetrics(meters, cell);
     }
 
-    /** The same, on the networks on which the gate's calls reach the agents. */
+    /** Starts a loop for each cell with recovery, on the networks on which the gate's calls reach the agents. */
     public static Map<CellId, RecoveryLoop> startAll(
             Vertx vertx, GateLoop gate, HttpAgentCalls gateCalls, CoordinatorConfig config, MeterRegistry meters) {
         Map<CellId, RecoveryLoop> loops = new LinkedHashMap<>();
@@ -171,7 +169,7 @@ public final class RecoveryLoop implements GateListener {
     }
 
     private Future<Receipt> noTaker() {
-        return Future.failedFuture(planner.reporting().isEmpty() ? "no agent answers" : ONLY_OLDER);
+        return Future.failedFuture("no agent answers");
     }
 
     private RecoveryCalls.Run latestRun(VmId vm) {
@@ -185,7 +183,7 @@ public final class RecoveryLoop implements GateListener {
         List<HostId> hosts = run.run() == 0
                 ? planner.catalog().latestChange(run.vm()).map(Catalog.Change::by).stream()
                         .toList()
-                : planner.reportingCurrent();
+                : planner.reporting();
         for (HostId host : hosts) {
             receipt = receipt.recover(cause -> runKnownTo(host, run)
                     .compose(known -> call(host, RecoveryCalls.EDIT, edit.apply(known), Receipt.class)));
@@ -228,18 +226,14 @@ public final class RecoveryLoop implements GateListener {
                 : vertx.timer(POLL_PAUSE_MS).compose(later -> replaced(run, looks - 1));
     }
 
-    /** Sends an operator's edit to all agents that can take it. Succeeds once one has it, and passes it on. */
+    /** Sends an operator's edit to all agents that answer. Succeeds once one has it, and passes it on. */
     public Future<?> edit(RecoveryCalls.Edit edit) {
-        List<HostId> agents = planner.takers(edit);
-        if (agents.isEmpty() && edit.origins() != null && !edit.drains().isEmpty()) {
-            // Older agents can still resume a host.
-            return edit(new RecoveryCalls.Edit(edit.policies(), edit.drains(), edit.retries()));
-        }
+        List<HostId> agents = planner.reporting();
         if (agents.isEmpty()) {
             return noTaker();
         }
         List<Future<Receipt>> receipts = agents.stream()
-                .map(host -> call(host, RecoveryCalls.EDIT, planner.editFor(host, edit), Receipt.class))
+                .map(host -> call(host, RecoveryCalls.EDIT, edit, Receipt.class))
                 .toList();
         return Future.any(receipts).andThen(done -> {
             if (done.succeeded()) {
@@ -329,7 +323,7 @@ public final class RecoveryLoop implements GateListener {
         }
         long totalMiB = report.capacity().totalMiB();
         if (totalMiB > 0
-                && report.supported().contains(Capability.MEMORY_LIMIT)
+                && planner.reporting().contains(host)
                 && gate.nowNs() >= limitDueNs.getOrDefault(host, Long.MIN_VALUE)) {
             limitDueNs.put(host, gate.nowNs() + LIMIT_REPEAT_NS);
             var limit = new RecoveryCalls.MemoryLimit(planner.settings().commitLimitMiB(totalMiB));

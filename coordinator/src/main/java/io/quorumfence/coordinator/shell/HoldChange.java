@@ -79,11 +79,7 @@ public final class HoldChange {
 
     /** Empty if no host is on hold any more. */
     public Future<Optional<Failure>> release() {
-        return ask(
-                        hosts,
-                        agent -> gate.calls()
-                                .hold(agent, 0, by)
-                                .map(answer -> answer.equals(HoldAnswer.TOO_OLD) ? HoldAnswer.ACCEPTED : answer))
+        return ask(hosts, agent -> gate.calls().hold(agent, 0, by))
                 .map(asked -> failure(Phrases.joined(
                         failed().size() < hosts.size() ? "The other hosts are released." : "",
                         "A host that keeps its hold is not fenced before that ends"

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     alerts are left out, because {@code vms} and {@code risks} say the same in more detail. So is the alert of a
  *     hold, which leads the summary
  * @param coordinators null if the answering coordinator has no list of them
- * @param recovery off, manual or restart; null from a coordinator of an earlier release
- * @param migrations null from a coordinator of an earlier release
+ * @param recovery off, manual or restart
  */
 public record CellStatus(
         String cell,
@@ -33,5 +32,5 @@ public record CellStatus(
         Failover failover,
         RiskSummary risks,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoordinatorCount coordinators,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String recovery,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<MigrationProgress> migrations) {}
+        String recovery,
+        List<MigrationProgress> migrations) {}

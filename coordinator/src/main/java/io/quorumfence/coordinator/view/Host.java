@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param state mapped from {@code condition}, in the words of the first release
  * @param agent answers, silent, unreadable or untried
  * @param lastVmNames of a silent host: the names of its VMs by UUID
- * @param condition null from a coordinator of an earlier release
  * @param version the release of its agent, or "before 0.4"
  */
 public record Host(
@@ -33,12 +32,12 @@ public record Host(
         @Nullable Map<String, String> lastVmNames,
         @Nullable Cluster cluster,
         List<Sighting> seenBy,
-        @Nullable HostCondition condition,
+        HostCondition condition,
         @JsonInclude(NON_NULL) @Nullable String version) {
 
     /** Its own list of VMs, unless that is from just before it failed. */
     public Optional<List<ListedVm>> presentVms() {
-        boolean isStale = condition != null && condition.state().hasFailed() && !agent.equals("answers");
+        boolean isStale = condition.state().hasFailed() && !agent.equals("answers");
         return isStale ? Optional.empty() : Optional.ofNullable(vms);
     }
 

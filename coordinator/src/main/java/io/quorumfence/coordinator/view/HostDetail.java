@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param own null while its agent does not answer
  * @param permits from and to it
  * @param incident absent unless it has failed
- * @param vmConditions the VMs that are on it or were last; null from a coordinator of an earlier release
+ * @param vmConditions the VMs that are on it or were last
  */
 public record HostDetail(
         @JsonUnwrapped Host summary,
         String cell,
-        @Nullable Failover failover,
+        Failover failover,
         @Nullable Incarnation life,
         @Nullable LostVmList lost,
         @Nullable OwnReport own,
         List<Claim> claims,
         List<Permit> permits,
         @JsonInclude(NON_NULL) @Nullable Incident incident,
-        @Nullable List<VmCondition> vmConditions) {
+        List<VmCondition> vmConditions) {
 
     public record Incarnation(long counter, @Nullable String bootId, boolean gone) {}
 

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /v1/hosts}: every host with the evidence behind its state. It grows with the square of the cell's size;
  * {@link Status} does not.
  */
-public record Hosts(Health verdict, @Nullable List<String> warnings, List<CellHosts> cells) {
+public record Hosts(Health verdict, List<String> warnings, List<CellHosts> cells) {
 
     /**
-     * Coordinators of earlier releases leave out the nullable parts.
+     * One cell.
      *
      * @param problems one line for each reason why the cell is not healthy
      * @param recordVersion null while no agent shows the cell record
@@ -21,13 +21,13 @@ public record Hosts(Health verdict, @Nullable List<String> warnings, List<CellHo
             String cell,
             Health verdict,
             List<String> problems,
-            @Nullable Failover failover,
-            @Nullable RiskSummary risks,
+            Failover failover,
+            RiskSummary risks,
             @Nullable Long recordVersion,
             List<Host> hosts,
             List<Claim> claims,
             List<Permit> permits,
-            @Nullable CellStatus status,
+            CellStatus status,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             List<UsageReport.HostLoad> usage) {}

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param vms the VMs that it had, by their present state
  * @param moved how many of them run on another host
  * @param nextStep what an operator should do about the host; empty if nothing
- * @param id the host and the incarnation that ended, such as kvm1-7; null from a coordinator of an earlier release
+ * @param id the host and the incarnation that ended, such as kvm1-7
  * @param planned the host was shut down in order, had been emptied by a drain or for its removal, or is silent on hold
- * @param vmIds the UUIDs of the VMs that it had; null from a coordinator of an earlier release
+ * @param vmIds the UUIDs of the VMs that it had
  * @param downMs the longest time until one of them ran again; null if none does
  */
 public record Incident(
@@ -28,7 +28,7 @@ public record Incident(
         VmCounts vms,
         int moved,
         String nextStep,
-        @Nullable String id,
+        String id,
         boolean planned,
-        @Nullable List<String> vmIds,
+        List<String> vmIds,
         @Nullable Long downMs) {}

@@ -1,11 +1,8 @@
 package io.quorumfence.coordinator.view;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** The recovery policy that is in force for a VM. The last four fields are null from an older coordinator. */
-@JsonInclude(JsonInclude.Include.NON_NULL)
+/** The recovery policy that is in force for a VM.  */
 public record Policy(
         boolean restart,
         int priority,
@@ -17,7 +14,7 @@ public record Policy(
         String afterTimeout,
         String ready,
         String resetAfter,
-        @Nullable List<String> together,
-        @Nullable List<String> spread,
-        @Nullable List<String> prefer,
-        @Nullable String maintenance) {}
+        List<String> together,
+        List<String> spread,
+        List<String> prefer,
+        String maintenance) {}

@@ -14,9 +14,7 @@ public record Recovery(List<CellRecovery> cells) {
      *
      * @param mode off, manual or restart
      * @param current false while the planner waits for the agents
-     * @param away absent from a coordinator of an earlier release
-     * @param migrations likewise
-     * @param storages likewise; one for each host and each storage that runs on it
+     * @param storages one for each host and each storage that runs on it
      */
     public record CellRecovery(
             String cell,
@@ -24,9 +22,9 @@ public record Recovery(List<CellRecovery> cells) {
             boolean current,
             List<DrainedHost> drained,
             List<PlannedVm> vms,
-            @JsonInclude(NON_NULL) @Nullable List<AwayVm> away,
-            @JsonInclude(NON_NULL) @Nullable List<MigrationProgress> migrations,
-            @JsonInclude(NON_NULL) @Nullable List<StorageAnswer> storages) {}
+            List<AwayVm> away,
+            List<MigrationProgress> migrations,
+            List<StorageAnswer> storages) {}
 
     /**
      * A VM and one host that recovery has moved it away from, or that its owner has chosen.

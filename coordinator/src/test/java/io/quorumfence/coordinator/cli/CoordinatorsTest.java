@@ -138,9 +138,9 @@ class CoordinatorsTest {
 
     @Test
     void aHostOfAnOlderCellIsToldWhatToRun() throws IOException {
-        assertThat(Coordinators.found(files()).advice()).doesNotContain("qf cell connect");
+        assertThat(Coordinators.found(files()).advice()).doesNotContain("qf cell apply");
         Files.createFile(host.resolve("agent.yaml"));
-        assertThat(Coordinators.found(files()).advice()).contains("qf cell connect");
+        assertThat(Coordinators.found(files()).advice()).contains("qf cell apply");
     }
 
     @Test

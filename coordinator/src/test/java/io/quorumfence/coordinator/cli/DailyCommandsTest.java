@@ -29,7 +29,7 @@ class DailyCommandsTest {
         rig = new Rig(directory);
         rig.cell.run("h1", VM);
         shows("HEALTHY", "status");
-        shows("running", "vm", "list", "--all");
+        shows("running", "vms");
     }
 
     @AfterEach
@@ -64,8 +64,8 @@ class DailyCommandsTest {
         try {
             Waits.until("first poll", () -> out.toString().contains("Cell lab1 is healthy."));
             rig.cell.powerLoss("h1");
-            shows("waiting", "vm", "list", "--all");
-            shows("! host h1 has not reported", "vm", "list", "--all");
+            shows("waiting", "vms");
+            shows("! host h1 has not reported", "vms");
             rig.cell.provenByTime("h1", "h2");
             shows("h1 is fenced", "explain", "vm", "vm-1");
             ask("r2");

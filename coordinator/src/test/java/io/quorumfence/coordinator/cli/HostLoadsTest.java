@@ -46,9 +46,9 @@ class HostLoadsTest {
     }
 
     @Test
-    void anOlderAgentHasNoCpuLoad() {
+    void aHostHasNoCpuLoadBeforeItsFirstMeasurement() {
         try (Rig rig = new Rig(directory);
-                FakeRecovery cell = new FakeRecovery(rig, "h1")) {
+                FakeRecovery cell = new FakeRecovery(rig)) {
             awaitRow(cell.url(), "h1 .* 0\\.0 of 3\\.5 GiB +0 MiB +-");
         }
     }

@@ -34,7 +34,7 @@ class IncidentStoryTest {
             incident.starts();
             afterTheFailover(incident);
             theStoriesOfTheVms(incident);
-            assertThat(shown(incident, 0, "vm", "list", "--all"))
+            assertThat(shown(incident, 0, "vms"))
                     .containsPattern("h1 +db .* down ")
                     .containsPattern("h[23] +web1 .* running ")
                     .hasLineCount(6);

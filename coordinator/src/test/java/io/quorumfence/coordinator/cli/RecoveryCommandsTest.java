@@ -53,7 +53,9 @@ class RecoveryCommandsTest {
     private void start(String... olderHosts) {
         rig = new Rig(directory);
         cell = new FakeRecovery(rig, olderHosts);
-        Waits.until("planning", () -> run("recovery") == 0 && run("status") == 0);
+        Waits.until(
+                "planning",
+                () -> run("recovery") == 0 && run("status") == (olderHosts.length == 0 ? Exit.OK : Exit.DEGRADED));
     }
 
     @AfterEach
@@ -180,8 +182,8 @@ class RecoveryCommandsTest {
     }
 
     @Test
-    void vmsOfOlderAgentsGetAWarningAndLeaveTheCellHealthy() {
-        start("h1");
+    void entriesWithoutAMachineGetAWarningAndLeaveTheCellHealthy() {
+        start();
         cell.publish("old", "h1", List.of(), entry -> entry.described(entry.profile(), null));
         awaitOutput("Warning: older agents describe 1 VM", "status");
         assertThat(run("status")).isZero();
@@ -280,19 +282,17 @@ class RecoveryCommandsTest {
     }
 
     @Test
-    void olderAgentsGetNoNewField() {
-        start("h1", "h2", "h3");
-        held("snap", Hold.OVERLAY);
-        for (String words : List.of("forget snap", "retry snap --force", "retry snap", "policy snap --accept-risk")) {
-            assertThat(run(("vm " + words).split(" "))).as(words).isNotZero();
-            assertThat(qf.err).contains("needs an agent of this release");
+    void anAgentThatIsTooOldRaisesOneAlertAndGetsNoOrder() {
+        start("h1");
+        rig.cell.run("h1", running("db", List.of()));
+        awaitOutput("db", "recovery");
+        awaitOutput("agent-too-old", "status");
+        assertThat(qf.out).contains("Upgrade the host to 0.6.0").doesNotContain("job-failing");
+        for (String words : List.of("vm stop db --yes", "vm migrate db h2", "cell shutdown --yes")) {
+            assertThat(run(words.split(" "))).as(words + qf.err).isEqualTo(Exit.REFUSED);
+            assertThat(qf.err).contains("agent-too-old", "h1");
         }
         assertThat(cell.edits).isEmpty();
-
-        assertThat(run("vm", "policy", "snap", "--priority", "3")).isZero();
-        assertThat(cell.edits.get(0).body().encode())
-                .contains("priority")
-                .doesNotContain("acceptRisk", "force", "forget", "after", "newerRevision");
     }
 
     @Test

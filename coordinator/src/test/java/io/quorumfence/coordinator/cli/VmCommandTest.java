@@ -108,9 +108,6 @@ class VmCommandTest {
 
     @Test
     void theListShowsWhatTheRecordHas() {
-        assertThat(run("vm", "list")).isZero();
-        assertThat(qf.out.strip()).isEqualTo("every VM is protected");
-        assertThat(qf.err).contains("qf vms lists all VMs");
 
         JsonObject entry = new JsonObject()
                 .put("vm", vm.toString())
@@ -124,7 +121,7 @@ class VmCommandTest {
                     status.getJsonObject("record").put("exemptions", new JsonArray().add(entry));
                     return status;
                 });
-        Waits.until("listed", () -> run("vm", "list") == 0 && qf.out.contains(vm.toString()));
+        Waits.until("listed", () -> run("vms") == 0 && qf.out.contains(vm.toString()));
         assertThat(qf.out).contains("leaving", "somebody", "in use again", "waits for h3");
     }
 }

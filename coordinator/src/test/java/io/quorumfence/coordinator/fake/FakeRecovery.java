@@ -38,7 +38,7 @@ public final class FakeRecovery implements AutoCloseable {
     public record Sent(String host, JsonObject body) {}
 
     public final List<Sent> edits = new CopyOnWriteArrayList<>();
-    /** Hosts that report as an agent of an earlier release does. */
+    /** Hosts whose agents are older than 0.6. */
     public final Set<String> older = ConcurrentHashMap.newKeySet();
     /** Hosts that answer an edit with an error. */
     public final Set<String> failing = ConcurrentHashMap.newKeySet();
@@ -105,13 +105,7 @@ public final class FakeRecovery implements AutoCloseable {
         own.merge(new Catalog.Sync(List.of(new Catalog.Change(vm, known.run() + 1, 0, host)), List.of(), List.of()));
         JsonObject last = json(new RecoveryCalls.Report(
                 new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, own.since(0)),
-                new RecoveryCalls.Capacity(
-                        "",
-                        3_584,
-                        3_584,
-                        List.of(),
-                        List.of(),
-                        new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null)),
+                new RecoveryCalls.Capacity("", 3_584, 3_584, List.of(), List.of(), RecoveryCalls.Survey.EMPTY),
                 null,
                 null,
                 null,
@@ -162,10 +156,8 @@ public final class FakeRecovery implements AutoCloseable {
     }
 
     private synchronized JsonObject report(HostId host) {
-        RecoveryCalls.Survey survey = older.contains(host.value())
-                ? null
-                : new RecoveryCalls.Survey(
-                        List.of(), catalog.isDrained(host) ? shutOff : List.of(), null, null, null, null, null);
+        RecoveryCalls.Survey survey = new RecoveryCalls.Survey(
+                List.of(), catalog.isDrained(host) ? shutOff : List.of(), null, null, null, null, null, null, null);
         List<MigrationReport.Transfer> transfers =
                 Stream.ofNullable(sending.get(host)).toList();
         List<RecoveryCalls.Migrate> orders = transfers.stream()
@@ -174,10 +166,11 @@ public final class FakeRecovery implements AutoCloseable {
                 .toList();
         MigrationReport migration =
                 new MigrationReport(transfers, List.of(new MigrationReport.Link("a", 1_000L, null)), List.of());
+        Catalog.Changes changes =
+                older.contains(host.value()) ? new Catalog.Changes(List.of(), List.of(), List.of()) : catalog.since(0);
         return json(new RecoveryCalls.Report(
-                new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, catalog.since(0)),
-                new RecoveryCalls.Capacity(
-                        "", 3_584, 3_584, List.of(), orders, survey == null ? null : survey.with(migration)),
+                new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, changes),
+                new RecoveryCalls.Capacity("", 3_584, 3_584, List.of(), orders, survey.with(migration)),
                 null,
                 null,
                 null,

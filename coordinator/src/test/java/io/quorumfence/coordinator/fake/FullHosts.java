@@ -88,9 +88,8 @@ public final class FullHosts implements AutoCloseable {
                 SYSTEM_MIB + vms.stream().mapToLong(HostUsage.Vm::residentMiB).sum();
         int cpuPercent =
                 Math.min(100, vms.stream().mapToInt(HostUsage.Vm::cpuPercent).sum() / CPUS);
-        RecoveryCalls.Survey survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null)
-                .with(MigrationReport.EMPTY)
-                .with(new HostUsage(CPUS, cpuPercent, vms));
+        RecoveryCalls.Survey survey =
+                RecoveryCalls.Survey.EMPTY.with(MigrationReport.EMPTY).with(new HostUsage(CPUS, cpuPercent, vms));
         return new JsonObject(Messages.toMap(new RecoveryCalls.Report(
                 feed,
                 new RecoveryCalls.Capacity("", TOTAL_MIB, TOTAL_MIB - usedMiB, List.of(), List.of(), survey),

@@ -164,24 +164,4 @@ public final class AgentState {
     ArmingDemand armingDemand() {
         return new ArmingDemand(permits.needsArming(), disks.holdsWrites(), fencing.isPowerFencing());
     }
-
-    /** Numbers beats and rounds as in earlier releases, whose journals then replay. */
-    public void countSequence() {
-        lease.countSequence();
-    }
-
-    /** Keeps ended VMs and judges grants as earlier releases did, whose journals then replay. */
-    public void keepEndedVms() {
-        context.keepEndedVms();
-    }
-
-    /** Asks fence devices as earlier releases did, whose journals then replay. */
-    public void askDevicesOnce() {
-        fencing.askDevicesOnce();
-    }
-
-    /** Makes every change of the record begin with a read, as in earlier releases, whose journals then replay. */
-    public void alwaysReadFirst() {
-        replica.alwaysReadFirst();
-    }
 }

@@ -9,8 +9,8 @@ final class LocalDesk {
 
     static void take(AgentState s, LocalObservation observation, long nowNs, Out out) {
         if (observation instanceof LocalObservation.VmsListed listed) {
-            boolean isStarting = s.permits.isStartWaiting()
-                    || (!listed.complete() && !s.context.keepsEndedVms() && s.inventory.showsNewProcess(listed));
+            boolean isStarting =
+                    s.permits.isStartWaiting() || (!listed.complete() && s.inventory.showsNewProcess(listed));
             s.inventory.listed(listed);
             s.alerting.vmsListed(listed.complete(), isStarting, nowNs);
             s.disks.vmsListed(listed, s.latch.stopsVms(), nowNs);

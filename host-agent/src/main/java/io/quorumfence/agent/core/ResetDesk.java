@@ -103,7 +103,7 @@ final class ResetDesk {
     private static long votes(AgentState s, List<HostId> heard) {
         List<HostId> agents =
                 heard.stream().filter(peer -> !s.detector.hasNoAgent(peer)).toList();
-        boolean asks = requests(s, agents).anyMatch(request -> request.takesMessages() && !request.standIn());
+        boolean asks = requests(s, agents).anyMatch(request -> !request.standIn());
         Stream<AckRequest> standIns = requests(s, heard).filter(request -> !agents.contains(request.from()));
         return agents.size() + (asks ? standIns.filter(AckRequest::votes).count() : 0);
     }

@@ -120,18 +120,6 @@ public final class Replay {
         end = null;
         host = start.config().host().value();
         state = new AgentState(start.config(), start.facts());
-        if (!start.writesFirst()) {
-            state.alwaysReadFirst();
-        }
-        if (!start.timesBeats()) {
-            state.countSequence();
-        }
-        if (!start.repeatsStatus()) {
-            state.askDevicesOnce();
-        }
-        if (!start.forgetsVms()) {
-            state.keepEndedVms();
-        }
         processes++;
     }
 

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the core's state into JSON and back, field by field. A long, a flag, a text and null stand for themselves; any
  * other value is an array that begins with its kind. An object of ours is {@code [class, number, fields]} the first
- * time, and {@code ["same", number]} after that. Only a release whose classes have the same fields reads a snapshot.
+ * time, and {@code ["same", number]} after that. A release reads a snapshot that has each field of its classes.
  */
 final class StateSnapshot {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -181,15 +181,16 @@ final class StateSnapshot {
 
     private Object object(Class<?> type, Integer number, JsonNode node) throws ReflectiveOperationException {
         List<Field> fields = fields(type);
-        if (fields.size() != node.size() || !fields.stream().map(Field::getName).allMatch(node::has)) {
+        if (!fields.stream().map(Field::getName).allMatch(node::has)) {
             throw new IllegalArgumentException(type.getSimpleName() + " has other fields in this release");
         }
         // A component may refer back to its owner, so the owner exists first.
         Object blank = type.isRecord() ? null : blank(type);
         objects.put(number, blank);
         Map<String, Object> values = new HashMap<>();
-        for (Field field : fields) {
-            values.put(field.getName(), value(node.get(field.getName())));
+        // Also those that this release lacks, because a later field may refer to an object within them.
+        for (Map.Entry<String, JsonNode> field : node.properties()) {
+            values.put(field.getKey(), value(field.getValue()));
         }
         if (blank == null) {
             RecordShape shape = RecordShape.of(type);

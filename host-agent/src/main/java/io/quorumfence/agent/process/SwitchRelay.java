@@ -68,8 +68,6 @@ final class SwitchRelay {
                     called.remove(peer);
                     if (answer.succeeded()) {
                         answered(peer, answer.result(), nowNs);
-                    } else if (answer.cause() instanceof UnsupportedOperationException) {
-                        confirmed.put(peer, new Confirmed(order, nowNs)); // an agent before 0.6 cannot take it
                     }
                 });
             }

@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Tells the hook which images the VMs of all hosts have just got. It does not call libvirt, which a hook may block. */
 final class ChangedVms {
@@ -100,7 +99,7 @@ final class ChangedVms {
                 .toList();
     }
 
-    /** Blocks for up to two seconds. For an older agent or one that does not answer, the catalog alone decides. */
+    /** Blocks for up to two seconds. For an agent that does not answer, the catalog alone decides. */
     List<ChangedVm> gather(DiskGuard.Request start, List<HostId> asked) throws InterruptedException {
         Question question = Question.about(start.images());
         Map<HostId, Future<byte[]>> calls = new TreeMap<>();
@@ -119,7 +118,7 @@ final class ChangedVms {
                                 Answer.class)
                         .vms);
             } catch (ExecutionException | IOException e) {
-                LOG.atLevel(e.getCause() instanceof UnsupportedOperationException ? Level.DEBUG : Level.WARN)
+                LOG.atWarn()
                         .log(
                                 "{} does not say which disks its VMs have just got, so the start of {} is checked"
                                         + " only against the catalog: {}",

@@ -130,7 +130,8 @@ class CalmTest {
 
     private static AckRequest request(AgentState state) {
         Incarnation life = new Incarnation(1, new UUID(2, 2));
-        return new AckRequest(OTHER, SELF, life, HostPhase.JOINED, 1, 0, 1, 1, 1, state.lease.terms());
+        return new AckRequest(
+                OTHER, SELF, life, HostPhase.JOINED, 1, 0, 1, 1, 1, state.lease.terms(), false, false, false);
     }
 
     private static CellConfig ofTwo(CellConfig one) {

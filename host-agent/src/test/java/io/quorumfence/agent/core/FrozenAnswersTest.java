@@ -131,7 +131,8 @@ class FrozenAnswersTest {
     }
 
     private Ack answerTo(HostId peer) {
-        AckRequest request = new AckRequest(peer, SELF, LIFE, HostPhase.JOINED, 1, 0, 5, 1, 1, state.lease.terms());
+        AckRequest request = new AckRequest(
+                peer, SELF, LIFE, HostPhase.JOINED, 1, 0, 5, 1, 1, state.lease.terms(), false, false, false);
         return ((PeerCommand.SendAck) step(new PeerObservation.AckRequestArrived(PLANE, request))
                         .get(0))
                 .ack();

@@ -102,7 +102,7 @@ class ShownEpochTest {
                 true,
                 2_000 * Timing.MILLI,
                 3_000 * Timing.MILLI);
-        return new AckRequest(SUSPECT, SELF, LIFE, phase, sequence, 0, 5, 1, epoch, terms);
+        return new AckRequest(SUSPECT, SELF, LIFE, phase, sequence, 0, 5, 1, epoch, terms, false, false, false);
     }
 
     static CellConfig config() {

@@ -111,7 +111,19 @@ class LatenciesTest {
     private static AckRequest request(long sequence) {
         Terms terms = new Terms(SelfFenceAction.STOP_VMS, 10, 3, 0, WatchdogKind.NONE, false, 3, 5);
         return new AckRequest(
-                H1, H2, new Incarnation(7, new UUID(1, 2)), HostPhase.JOINED, sequence, 0, 3, 1, 0, terms);
+                H1,
+                H2,
+                new Incarnation(7, new UUID(1, 2)),
+                HostPhase.JOINED,
+                sequence,
+                0,
+                3,
+                1,
+                0,
+                terms,
+                false,
+                false,
+                false);
     }
 
     private static Ack ack(long sequence) {

@@ -31,9 +31,9 @@ final class BlocklistProofMutants {
                 Mutant.of("ceph-proof-trusts-an-old-beat", "28")
                         .core("fencing/BlocklistMethod.java", "&& hasBeatenToTheEnd(deadline, nowNs)", "")
                         .shownBy("ceph-stand-in"),
-                Mutant.of("ceph-proof-beside-an-older-host", "28")
+                Mutant.of("ceph-proof-beside-an-unchecking-host", "28")
                         .core("fencing/BlocklistMethod.java", "&& allHostsCheckStarts()", "")
-                        .shownBy("ceph-older-peer"),
+                        .shownBy("ceph-unchecking-peer"),
                 Mutant.of("ceph-proof-of-any-disk", "28")
                         .core("fencing/BlocklistMethod.java", "&& BeatNotes.of(beat).cephOnly()", "")
                         .shownBy("ceph-other-disk"),

@@ -37,7 +37,7 @@ final class HangingHostMutants {
                         .shownBy("hung-beside-stand-in"),
                 Mutant.of("reset-counts-every-stand-in", "31")
                         .core("ResetDesk.java", ".filter(AckRequest::votes)", "")
-                        .shownBy("hung-beside-old-stand-in"),
+                        .shownBy("hung-beside-mute-stand-in"),
                 Mutant.of("reset-without-claimer", "31")
                         .core("ResetDesk.java", "(asks ? ", "(true ? ")
                         .shownBy("hung-beside-stand-ins"),

@@ -92,7 +92,7 @@ final class StandInMutants {
                         .shownBy("agentless-voter"),
                 Mutant.of("stand-in-votes-unasked", "21")
                         .inC(CORE, "view->may_vote && ", "")
-                        .shownBy("agentless-voter-old-brief"),
+                        .shownBy("agentless-voter-mute"),
                 Mutant.of("stand-in-sees-no-peer", "I5")
                         .inC(CORE, "if (view->now_ns - s->seen_ns[suspect] < silence_ns)", "if (false)")
                         .shownBy("agentless-voter-sees"),
@@ -110,7 +110,7 @@ final class StandInMutants {
                         .shownBy("agentless-promise-agent"),
                 Mutant.of("promise-is-not-in-the-brief", "21")
                         .model("SimStandIn.java", "amended = rule.copyBrief();", "")
-                        .shownBy("agentless-promise-downgrade"));
+                        .shownBy("agentless-promise-restart"));
     }
 
     private static List<Mutant> absences() {

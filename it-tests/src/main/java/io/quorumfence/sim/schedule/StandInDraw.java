@@ -2,12 +2,11 @@ package io.quorumfence.sim.schedule;
 
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
-import io.quorumfence.sim.world.SimStandIn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Long outages of agents, cells without stand-ins, and downgrades. Drawn aside: the schedule stays as it is. */
+/** Long outages of agents, and cells without stand-ins. Drawn aside: the schedule stays as it is. */
 public final class StandInDraw {
     private static final int ONE_IN = 8;
     private static final long SALT = 0x57A9D;
@@ -38,7 +37,7 @@ public final class StandInDraw {
         return all;
     }
 
-    /** Some cells have no stand-ins, or older agents beside them. In some, hosts change to a release without one. */
+    /** Some cells have no stand-ins, or agents that read no notes. */
     public static void apply(Schedule schedule, SimCell cell) {
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 41 + SALT);
         int kind = schedule.story() == Story.ANY && !schedule.installed() ? aside.nextInt(ONE_IN) : ONE_IN;
@@ -49,20 +48,9 @@ public final class StandInDraw {
         if (kind == 2) {
             cell.hosts().forEach(host -> host.standIn.nextAgentReadsNoNotes = aside.nextBoolean());
         }
-        if (kind != 1) {
-            return;
-        }
-        for (SimHost host : cell.hosts()) {
-            host.standIn.nextAgentIsOlder = aside.nextInt(3) == 0;
-            for (int change = 0; change < 2; change++) {
-                cell.time.after(
-                        aside.nextLong(schedule.faultsUntilNs()),
-                        () -> host.standIn.nextAgentIsOlder = !host.standIn.nextAgentIsOlder);
-            }
-        }
     }
 
-    /** In some cells, hosts change to the stand-in and briefs of 0.4 and back. In others, an operator stops agents. */
+    /** In some cells, an operator stops agents. */
     private static void later(Schedule schedule, SimCell cell) {
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 43 + SALT);
         int kind = aside.nextInt(ONE_IN);
@@ -71,9 +59,7 @@ public final class StandInDraw {
         for (SimHost host : cell.hosts()) {
             long oneNs = aside.nextLong(schedule.faultsUntilNs());
             long otherNs = aside.nextLong(schedule.faultsUntilNs());
-            if (kind == 0) {
-                List.of(oneNs, otherNs).forEach(atNs -> cell.time.after(atNs, () -> changeRelease(host.standIn)));
-            } else if (kind == 1
+            if (kind == 1
                     && allReturn
                     && aside.nextInt(cell.size()) < 2
                     && Math.min(oneNs, otherNs) > Schedule.WARM_UP_NS) {
@@ -81,11 +67,5 @@ public final class StandInDraw {
                 cell.time.after(Math.max(oneNs, otherNs), host.agent::start);
             }
         }
-    }
-
-    private static void changeRelease(SimStandIn standIn) {
-        standIn.isOfRelease04 = !standIn.isOfRelease04;
-        standIn.nextAgentRemarksNothing = standIn.isOfRelease04;
-        standIn.restart();
     }
 }

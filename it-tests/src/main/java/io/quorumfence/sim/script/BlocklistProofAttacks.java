@@ -83,7 +83,10 @@ final class BlocklistProofAttacks {
                         "its agent has been away",
                         cell -> cell.h(1).agent.stop()),
                 waits("address", "it reaches Ceph from an address that is not listed", BlocklistProofAttacks::unlist),
-                waits("older-peer", "h3 has an agent that checks no start", BlocklistProofAttacks::downgradePeer),
+                waits(
+                        "unchecking-peer",
+                        "h3 has an agent that checks no start",
+                        BlocklistProofAttacks::switchOffAtPeer),
                 new Attack(
                         "ceph-early-claim",
                         "ssh.early lets the claim run ahead of the lease",
@@ -263,8 +266,8 @@ final class BlocklistProofAttacks {
         cell.run(60_000);
     }
 
-    private static void downgradePeer(InstalledCell cell) {
-        ceph(cell).older.add(cell.h(3).id);
+    private static void switchOffAtPeer(InstalledCell cell) {
+        ceph(cell).withoutEarlyProof.add(cell.h(3).id);
         cell.stage.restartAgent(3, 500);
     }
 

@@ -185,7 +185,10 @@ final class DeviceTrustAttacks {
                 last.recordVersion(),
                 last.membership(),
                 last.epoch(),
-                last.terms());
+                last.terms(),
+                false,
+                false,
+                false);
         for (int copy = 0; copy < 2; copy++) {
             cell.h(2).agent.offer(new PeerObservation.AckRequestArrived(new PlaneId("management"), late));
             cell.run(1_000);

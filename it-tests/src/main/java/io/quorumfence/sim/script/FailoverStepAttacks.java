@@ -48,8 +48,6 @@ final class FailoverStepAttacks {
                 attack("steps-to-the-last-host", "no other agent grants", 3, false, FailoverStepAttacks::last),
                 attack("steps-to-empty-hosts", "no destination is armed", 3, false, FailoverStepAttacks::empty),
                 attack("steps-of-two-coordinators", "both ask for the VM", 4, false, FailoverStepAttacks::race),
-                attack("steps-beside-older-agents", "one survivor is newer", 3, false, it -> it.older(3, VERSIONS)),
-                attack("steps-to-older-agents", "no survivor is newer", 3, false, it -> it.older(2, VERSIONS + 2)),
                 attack("steps-of-90-vms", "a full host loses power", 4, false, FailoverStepAttacks::many),
                 attack("steps-keep-apart", "two coordinators place a group", 4, false, FailoverStepAttacks::apart));
     }
@@ -120,15 +118,6 @@ final class FailoverStepAttacks {
     private void race() {
         cell.recovery.startCoordinator();
         one(250, VERSIONS);
-    }
-
-    /** From this host on, agents report nothing of direct permits. The VM goes to h2. */
-    private void older(int from, int versions) {
-        stage.cell.hosts().subList(from - 1, 3).forEach(cell.recovery.withoutDirect::add);
-        cell.recovery.drain(stage.h(3));
-        stage.h(3).vms.stop(vmOf(3));
-        stage.run(5_000);
-        one(0, versions);
     }
 
     private List<VmId> addVms(int count, VmPolicy policy) {

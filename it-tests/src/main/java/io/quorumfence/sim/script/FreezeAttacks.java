@@ -280,7 +280,7 @@ final class FreezeAttacks {
     /** h3 helps to prove h1. Without h3, and with h1 counted as promised, h4 and h5 then prove h2. */
     private static String unknownProof(boolean standInVotes) {
         Stage stage = cell(5, 1, 2, 3, 4, 5);
-        stage.h(2).standIn.isOfRelease04 = !standInVotes;
+        stage.h(2).standIn.withholdsVote = !standInVotes;
         stage.hangStorages(2, 1);
         stage.h(2).agent.stop(); // its stand-in keeps the lease, and learns no record
         freeze(stage, 1);
@@ -299,7 +299,7 @@ final class FreezeAttacks {
     /** h3 has no agent and makes no promise. When h1 is back, h3's stand-in acknowledges it, and h2 answers FENCED. */
     private static String confirmedDead() {
         Stage stage = cell(3, 1, 2, 3);
-        stage.h(3).standIn.isOfRelease04 = true; // it gives no promise
+        stage.h(3).standIn.withholdsVote = true; // it gives no promise
         stage.h(3).agent.stop();
         stage.run(10_000);
         freeze(stage, 1);

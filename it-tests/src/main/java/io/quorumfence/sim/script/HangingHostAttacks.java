@@ -56,8 +56,8 @@ final class HangingHostAttacks {
                     cell.mustMove(1, PROOF_MS);
                     cell.mustKeepVms(10_000, 2, 3);
                 }),
-                alerting("hung-beside-old-stand-in", "a stand-in of 0.4 does not vote", 3, cell -> {
-                    cell.h(3).standIn.isOfRelease04 = true;
+                alerting("hung-beside-mute-stand-in", "a stand-in does not vote", 3, cell -> {
+                    cell.h(3).standIn.withholdsVote = true;
                     hangWithoutAgents(cell, 3);
                     mustAnswer(cell, 1, "host-needed");
                 }),

@@ -147,7 +147,7 @@ final class ImageAttacks {
         VmId successor = DefaultCell.vmOf(9);
         cell.coordinator.kill();
         cell.loseFirstHost();
-        cell.h(2).vms.hasOlderHook = true; // A current one refuses the new VM.
+        cell.h(2).vms.attachesDisksLater = true; // Or the hook would refuse the new VM.
         cell.owners.passDiskOn(VM, successor);
         DefaultCell.start(cell.stage, 2, successor);
         cell.within(START_MS, () -> cell.runs(successor), "the new VM does not start");

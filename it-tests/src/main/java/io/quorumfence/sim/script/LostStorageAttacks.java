@@ -91,7 +91,6 @@ final class LostStorageAttacks {
     }
 
     private static void granted(RecoveryStage cell) {
-        cell.recovery.withoutDirect.add(cell.h(2));
         loseStoragesOfDestination(cell, () -> hasPermit(cell, 2));
     }
 

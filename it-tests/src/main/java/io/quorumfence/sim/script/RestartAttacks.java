@@ -29,7 +29,9 @@ final class RestartAttacks {
                 new Attack("UPGRADECLAIMER", "a claimer is upgraded at its work", RestartAttacks::claimer),
                 new Attack("CLAIMERLOOPS", "a claimer's agent crashes again and again", RestartAttacks::loops),
                 new Attack(
-                        "UPGRADEHEIR", "the successor of an older release beats once, and ends", RestartAttacks::heir),
+                        "UPGRADEHEIR",
+                        "the successor of an agent with a longer lease beats once, and ends",
+                        RestartAttacks::heir),
                 new Attack("FIRSTSTEP", "an agent stands still before its first step", RestartAttacks::firstStep),
                 new Attack("FIRSTSTEP-ARMED", "the same, and an end was promised", RestartAttacks::firstStepArmed),
                 new Attack("UNKEPTLIFE", "tmpfs is full while a host joins anew", RestartAttacks::unkeptLife),
@@ -81,7 +83,7 @@ final class RestartAttacks {
         return stage.verdict();
     }
 
-    /** An older release leaves a tripled lease. The successor tells of the ordinary one, so that is what it has. */
+    /** An agent leaves a tripled lease. The successor tells of the ordinary one, so that is what it has. */
     private static String heir() {
         Stage stage = stage();
         stage.h(3).sshOpen = false;

@@ -158,7 +158,7 @@ final class SecondWriterAttacks {
     }
 
     private static void briefly(RecoveryStage cell) {
-        cell.h(2).vms.hasOlderHook = true;
+        cell.h(2).vms.attachesDisksLater = true;
         mustStart(cell, 2, TWIN);
         cell.run(START_MS);
         cell.h(2).vms.stop(TWIN);

@@ -50,10 +50,6 @@ final class SlowStorageAttacks {
                 new Attack("starts-at-500ms", "the same at 500 ms", () -> starts(500)),
                 new Attack("starts-at-700ms", "the same at 700 ms", () -> starts(700)),
                 new Attack("starts-at-1s", "the same at 1 s", () -> starts(1_000)),
-                new Attack(
-                        "start-with-an-older-hook",
-                        "the hook gives up before the agent",
-                        SlowStorageAttacks::olderHook),
                 new Attack("start-on-hung-storage", "slow storage stops answering", SlowStorageAttacks::hungStart));
     }
 
@@ -182,21 +178,6 @@ final class SlowStorageAttacks {
                 () -> stage.cell.hosts().stream()
                         .allMatch(host -> host.vms.all().size() == 20));
         stage.must(all, "I7", "a start is refused on slow storage");
-        return stage.verdict();
-    }
-
-    /** The ownership that is decided after the refusal must not keep the VM from another host. */
-    private static String olderHook() {
-        Stage stage = Stage.enforcing(DefaultCell.configs(3, Profile.NORMAL, STOP_VMS, false));
-        slowDown(stage, 1_000);
-        stage.run(10_000);
-        stage.h(1).vms.hasOlderHook = true;
-        stage.h(1).vms.heardEnds = 1;
-        DefaultCell.start(stage, 1, Stage.VM);
-        stage.run(60_000);
-        stage.must(!stage.vmRunsOn(1), "SCRIPT", "the start was in time");
-        DefaultCell.start(stage, 2, Stage.VM);
-        stage.must(stage.await(60_000, () -> stage.vmRunsOn(2)), "I7", "the refused start still owns the VM");
         return stage.verdict();
     }
 

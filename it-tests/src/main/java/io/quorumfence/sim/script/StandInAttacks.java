@@ -302,10 +302,10 @@ final class StandInAttacks {
         return stage.verdict();
     }
 
-    /** A stand-in of 0.4 does not vote, and one agent is no blocking set of three. So it takes an operator. */
+    /** The stand-in does not vote, and one agent is no blocking set of three. So it takes an operator. */
     private static String confirm() {
         Stage stage = allBusy(3);
-        stage.h(2).standIn.isOfRelease04 = true;
+        stage.h(2).standIn.withholdsVote = true;
         stage.h(2).agent.stop();
         stage.run(8_000);
         stage.powerOff(3);

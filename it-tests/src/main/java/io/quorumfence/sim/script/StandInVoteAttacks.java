@@ -28,22 +28,19 @@ final class StandInVoteAttacks {
                 attack("agentless-voter-sees", "only the stand-in hears h1", 3, StandInVoteAttacks::sees),
                 attack("agentless-voter-age", "the stand-in hears h1 last", 3, StandInVoteAttacks::age),
                 attack("agentless-voter-new", "an agent hears h1 last, and ends", 3, StandInVoteAttacks::agentsAge),
-                attack("agentless-voter-old-brief", "an agent of 0.4 ends", 3, StandInVoteAttacks::oldBrief),
+                attack("agentless-voter-mute", "the stand-in may not vote", 3, StandInVoteAttacks::mute),
                 new Attack("agentless-promise", "h3 reaches a stand-in that has promised", () -> kept(host -> {})),
                 new Attack(
                         "agentless-promise-agent",
                         "the same, and an agent starts",
                         () -> kept(host -> {
-                            host.standIn.nextAgentRemarksNothing = true;
+                            host.standIn.withholdsVote = true;
                             host.agent.start();
                         })),
                 new Attack(
-                        "agentless-promise-downgrade",
-                        "the same, and a stand-in of 0.4 starts",
-                        () -> kept(host -> {
-                            host.standIn.isOfRelease04 = true;
-                            host.standIn.restart();
-                        })));
+                        "agentless-promise-restart",
+                        "the same, and the stand-in restarts",
+                        () -> kept(host -> host.standIn.restart())));
     }
 
     private static void away(InstalledCell cell, long apartMs) {
@@ -118,20 +115,6 @@ final class StandInVoteAttacks {
         cell.mustMove(1, 8_000);
     }
 
-    /** Its brief does not say whether the host is in shadow mode. */
-    private static void oldBrief(InstalledCell cell) {
-        cell.h(2).standIn.nextAgentRemarksNothing = true;
-        cell.stage.restartAgent(2, 1_000);
-        cell.run(10_000);
-        cell.h(2).agent.stop();
-        cell.run(15_000);
-        StoppedAgentAttacks.mustAlert(cell, 3, "stay down until you run `qf host confirm-dead`");
-        cell.stage.powerOff(1);
-        cell.mustKeepVms(40_000, 2, 3);
-        cell.h(2).agent.start();
-        cell.mustMove(1, 30_000);
-    }
-
     /** With early fencing, h2's stand-in promises while the lease of h3 still runs. Then h3 reaches h2 again. */
     private static String kept(Consumer<SimHost> afterwards) {
         Stage stage = StandInAttacks.stage(3).vmOn(3);
@@ -144,5 +127,18 @@ final class StandInVoteAttacks {
         stage.part(2, 3, -1);
         stage.must(stage.await(15_000, () -> stage.isProven(3)), "I7", "h3 had promised its end, and is not proven");
         return stage.verdict();
+    }
+
+    private static void mute(InstalledCell cell) {
+        cell.h(2).standIn.withholdsVote = true;
+        cell.stage.restartAgent(2, 1_000);
+        cell.run(10_000);
+        cell.h(2).agent.stop();
+        cell.run(15_000);
+        StoppedAgentAttacks.mustAlert(cell, 3, "stay down until you run `qf host confirm-dead`");
+        cell.stage.powerOff(1);
+        cell.mustKeepVms(40_000, 2, 3);
+        cell.h(2).agent.start();
+        cell.mustMove(1, 30_000);
     }
 }

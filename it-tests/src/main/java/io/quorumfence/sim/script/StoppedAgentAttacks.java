@@ -21,7 +21,6 @@ final class StoppedAgentAttacks {
                 attack("owner-stop-fence", "an operator has that host fenced", 3, StoppedAgentAttacks::ordered),
                 attack("stale-count", "two hosts return, and a stand-in's peer leaves", 4, StoppedAgentAttacks::stale),
                 attack("stale-count-minority", "the stand-in reaches one of those", 4, StoppedAgentAttacks::minority),
-                attack("stale-count-old", "the alert about a stand-in of 0.4", 4, StoppedAgentAttacks::staleOld),
                 attack("summon", "h1's agent is stopped, and h2 dies 40 s later", 2, cell -> away(cell, 40_000)),
                 attack("summon-soon", "the same, 2 s later", 2, cell -> away(cell, 2_000)),
                 attack("summon-after", "h2 dies, and h1's agent is stopped 2 s later", 2, cell -> dead(cell, 2_000)),
@@ -92,13 +91,6 @@ final class StoppedAgentAttacks {
         cell.stage.part(1, 4, 1);
         boolean ended = cell.stage.await(20_000, () -> !cell.h(1).vms.isRunning(DefaultCell.vmOf(1)));
         cell.stage.must(ended, "I3", "h1 has no majority, and its VM runs on");
-    }
-
-    private static void staleOld(InstalledCell cell) {
-        cell.h(1).standIn.isOfRelease04 = true;
-        shrinkAndGrow(cell);
-        mustAlert(cell, 3, "while it reaches 2 of 2 hosts, itself included. It counts only h1, h2.");
-        mustAlert(cell, 3, "h1 may fence itself");
     }
 
     private static void away(InstalledCell cell, long apartMs) {

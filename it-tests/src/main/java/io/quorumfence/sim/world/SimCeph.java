@@ -52,8 +52,8 @@ public final class SimCeph {
     /** How many proofs rest on an entry. */
     public int proofs;
 
-    /** Hosts whose guards only follow proofs, as up to release 0.4. */
-    public final Set<HostId> older = new TreeSet<>();
+    /** Hosts whose guards only follow proofs, as with {@code cephBlocklist.earlyProof: false}. */
+    public final Set<HostId> withoutEarlyProof = new TreeSet<>();
 
     /** The agents' {@code cephBlocklist.markOsdsDown}. */
     public boolean marksOsds;
@@ -130,7 +130,7 @@ public final class SimCeph {
                     new SimBlocklistGuard(
                             host,
                             addresses,
-                            new BlocklistCore.Options(disks.isOn && !older.contains(host.id), marksOsds)));
+                            new BlocklistCore.Options(disks.isOn && !withoutEarlyProof.contains(host.id), marksOsds)));
         }
     }
 
@@ -148,7 +148,7 @@ public final class SimCeph {
     void describe(SimHost host, VmId vm) {
         disks.prepares(host, vm);
         SimBlocklistGuard guard = guards.get(host.id);
-        if (guard != null && disks.isOn && !host.vms.hasOlderHook) {
+        if (guard != null && disks.isOn) {
             guard.take(new BlocklistInput.Described(vm, disks.routes(host, vm)));
         }
     }

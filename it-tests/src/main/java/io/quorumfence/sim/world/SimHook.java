@@ -62,7 +62,7 @@ final class SimHook {
             return;
         }
         Runnable guard = () -> new SimHookQuestion(host, recovery, vm, source, then.apply(admit)).aboutDefinition(true);
-        if (host.vms.hasOlderHook) {
+        if (host.vms.attachesDisksLater) {
             guard.run();
         } else {
             listener.accept("disks");
@@ -79,9 +79,7 @@ final class SimHook {
     /** What the agent process that was asked has added to the deadline. */
     private long extraNs(int process) {
         AgentState state = host.agent.state();
-        return !host.vms.hasOlderHook && state != null && host.agent.process() == process
-                ? AgentFacts.hookExtraNs(state)
-                : 0;
+        return state != null && host.agent.process() == process ? AgentFacts.hookExtraNs(state) : 0;
     }
 
     /** The hook looks at what SSH fencing left as the last thing. */

@@ -137,7 +137,7 @@ public final class SimKeeper {
         }
     }
 
-    /** Moves the expiry and the end of the lease, as an agent of an older release does before a restart. */
+    /** Moves the expiry and the end of the lease, as an agent with a longer profile would have. */
     public void postpone(long byNs) {
         set(counter, expiryNs + byNs);
         host.tmpfs.leaseEndNs += byNs;

@@ -53,8 +53,8 @@ public final class SimMove {
         if (!possible || from.vms.isHandedOver(vm) || to.vms.isRunning(vm) || !from.vms.leaving.add(vm)) {
             return;
         }
-        // Only an older hook leaves time between its questions. It asks the first before libvirt has a domain.
-        boolean hasDomain = to.up && to.responds() && !to.vms.hasOlderHook && prepareNs < 1_000 * SimCell.MILLI;
+        // The first question of a slow migration comes before libvirt has a domain.
+        boolean hasDomain = to.up && to.responds() && prepareNs < 1_000 * SimCell.MILLI;
         long mine = hasDomain ? to.vms.comes(vm) : 0;
         if (hasDomain && mine == 0) {
             over();

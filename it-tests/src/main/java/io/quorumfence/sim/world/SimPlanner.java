@@ -25,7 +25,6 @@ import io.quorumfence.model.recovery.VmIntent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -164,7 +163,7 @@ public final class SimPlanner {
 
     /** Sends an operator's edit to the agents. It shows in the planner after their next reports. */
     public void edit(RecoveryCalls.Edit edit) {
-        planner.takers(edit).forEach(host -> tell(host, RecoveryCalls.EDIT, edit));
+        planner.reporting().forEach(host -> tell(host, RecoveryCalls.EDIT, edit));
     }
 
     public void send(StopCalls.Stop order) {
@@ -229,7 +228,7 @@ public final class SimPlanner {
             if (isAlive && polledNs.replace(host.id, sentNs, cell.time.nowNs())) {
                 cursors.put(host.id, report.feed().next());
                 long before = planner.catalog().sequence();
-                planner.reported(host.id, recovery.withoutDirect.contains(host) ? older(report) : report, gate.nowNs());
+                planner.reported(host.id, report, gate.nowNs());
                 if (planner.catalog().sequence() != before || !planner.intents().areClosed()) {
                     stepSoon();
                 }
@@ -238,26 +237,6 @@ public final class SimPlanner {
         };
         Consumer<String> failed = why -> planner.jobs().unreported(host.id, why, gate.nowNs());
         recovery.agent(host).call(gate.place, RecoveryCalls.POLL, poll, RecoveryCalls.Report.class, answered, failed);
-    }
-
-    /** As an agent would send it that knows no direct permits. */
-    private static RecoveryCalls.Report older(RecoveryCalls.Report report) {
-        RecoveryCalls.Capacity now = report.capacity();
-        RecoveryCalls.Survey survey = Objects.requireNonNull(now.survey());
-        return new RecoveryCalls.Report(
-                report.feed(),
-                new RecoveryCalls.Capacity(
-                        now.trouble(),
-                        now.totalMiB(),
-                        now.availableMiB(),
-                        now.missing(),
-                        now.migrations(),
-                        new RecoveryCalls.Survey(
-                                survey.findings(), survey.shutOff(), survey.vitals(), null, null, null, null)),
-                null,
-                null,
-                null,
-                null);
     }
 
     private void stepSoon() {
@@ -317,7 +296,7 @@ public final class SimPlanner {
         } else if (command instanceof RecoveryCommand.EditCatalog change) {
             edit(change.edit());
         } else if (command instanceof RecoveryCommand.ForgetRun down) {
-            planner.reportingCurrent().stream()
+            planner.reporting().stream()
                     .findFirst()
                     .ifPresent(host -> tell(
                             host,

@@ -44,9 +44,6 @@ public final class SimRecovery {
     /** How long an agent dawdles between the check of a start and its redemption. */
     public long redeemPauseNs;
 
-    /** Hosts whose reports say nothing of direct permits, like those of an older agent. */
-    public final Set<SimHost> withoutDirect = new HashSet<>();
-
     /** The settings of the coordinators that start from now on. */
     public RecoverySettings.Moves moves = RecoverySettings.Moves.NONE;
 

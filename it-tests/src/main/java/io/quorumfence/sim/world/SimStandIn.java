@@ -38,13 +38,11 @@ public final class SimStandIn {
     /** The next agent is of a release without a stand-in: it takes no lock and writes no brief. */
     public boolean nextAgentIsOlder;
 
-    /** The next agent reads no notes, like one of the first release with a stand-in. */
+    /** The next agent reads no notes, as where the two cannot share the port. */
     public boolean nextAgentReadsNoNotes;
 
-    /** Its requests lack the flags of later releases than 0.4, and it understands no message. */
-    public boolean isOfRelease04;
-    /** The next agent's briefs come without remarks, like those of 0.4. */
-    public boolean nextAgentRemarksNothing;
+    /** It gives no opinion or promise, as if its brief forbade that. */
+    public boolean withholdsVote;
     /** Agents that it has killed. */
     public int kills;
 
@@ -59,7 +57,6 @@ public final class SimStandIn {
     private byte @Nullable [] amended;
 
     private boolean agentBegan;
-    private boolean agentRemarks;
     private boolean mayVote;
     private boolean isAgentStopped;
     /** Whether systemd can start the agent. One that has ended in any other way than by an operator cannot. */
@@ -106,7 +103,6 @@ public final class SimStandIn {
         tripwireIntact = !agentIsOlder;
         shared = !agentIsOlder && !nextAgentReadsNoNotes;
         agentBegan |= !agentIsOlder;
-        agentRemarks = shared && !nextAgentRemarksNothing;
         isAgentStartable = false;
         notes = new StandInNotes();
         unused = shared ? unused : StandInCore.NO_LIST;
@@ -120,7 +116,7 @@ public final class SimStandIn {
     /** As {@code systemctl stop quorumfence-agent}. */
     public void operatorStopsAgent() {
         if (host.agent.isUp()) {
-            isAgentStopped |= agentRemarks && host.agent.isResponsive();
+            isAgentStopped |= shared && host.agent.isResponsive();
             isAgentStartable = true;
             host.agent.stop();
         }
@@ -160,7 +156,7 @@ public final class SimStandIn {
         briefs = next == null ? null : new StandInCodec(host.config, KEYS, 1, address -> NOTHING);
         isBriefNew = true;
         amended = null;
-        mayVote = next != null && next.votes() && agentRemarks;
+        mayVote = next != null && next.votes() && shared;
         isAgentStopped = false;
     }
 
@@ -193,7 +189,7 @@ public final class SimStandIn {
                 step(peer, datagrams().encode(arrived.request()), arrived.plane());
             } else if (peer >= 0 && datagram instanceof PeerObservation.AckArrived arrived) {
                 step(peer, datagrams().encode(arrived.ack()), arrived.plane());
-            } else if (peer >= 0 && !isOfRelease04 && datagram instanceof PeerObservation.MessageArrived arrived) {
+            } else if (peer >= 0 && datagram instanceof PeerObservation.MessageArrived arrived) {
                 step(peer, datagrams().encode(arrived.message()), arrived.plane());
             }
         });
@@ -228,7 +224,7 @@ public final class SimStandIn {
             store(orders.promised(), rule);
         }
         send(rule, orders, plane);
-        if (orders.summon() && isAgentStartable && !isOfRelease04) {
+        if (orders.summon() && isAgentStartable) {
             isAgentStartable = false;
             host.note("stand-in has the agent started");
             host.after(RESTART_NS, host.agent::start);
@@ -257,7 +253,7 @@ public final class SimStandIn {
         for (int to = 0; orders.round() && to < peers.size(); to++) {
             AckRequest sent = ((DatagramCodec.Request) datagrams().decode(rule.request(to))).request();
             host.cell.oracle.standInAsks(host, sent);
-            host.cell.network.send(host, new PeerCommand.SendAckRequest(isOfRelease04 ? asOf04(sent) : sent));
+            host.cell.network.send(host, new PeerCommand.SendAckRequest(sent));
         }
         DatagramCodec.Datagram answer = orders.answer().length > 0 ? datagrams().decode(orders.answer()) : null;
         if (answer instanceof DatagramCodec.Message vote) {
@@ -267,22 +263,6 @@ public final class SimStandIn {
             host.cell.oracle.answered(host, sent.ack());
             host.cell.network.send(host, new PeerCommand.SendAck(plane, sent.ack()));
         }
-    }
-
-    private static AckRequest asOf04(AckRequest r) {
-        return new AckRequest(
-                r.from(),
-                r.to(),
-                r.incarnation(),
-                r.phase(),
-                r.sequence(),
-                r.echo(),
-                r.recordVersion(),
-                r.membership(),
-                r.epoch(),
-                r.terms(),
-                true,
-                r.noVms());
     }
 
     private StandInCore.View view() {
@@ -299,7 +279,7 @@ public final class SimStandIn {
                 holder != 0 && shared,
                 holder != 0 && shared ? notes.announcedNs : 0,
                 emptyNs,
-                new StandInCore.Remarks(agentBegan, mayVote, isAgentStopped && !isOfRelease04),
+                new StandInCore.Remarks(agentBegan, mayVote && !withholdsVote, isAgentStopped),
                 unused);
     }
 
@@ -333,8 +313,8 @@ public final class SimStandIn {
     boolean isDueToVote() {
         return isDue()
                 && host.agent.lockHolder() == 0
-                && agentRemarks
-                && !isOfRelease04
+                && shared
+                && !withholdsVote
                 && duty.isJoined()
                 && !host.config.reaction().shadow()
                 && host.holdsLeaseAt(host.nowNs());

@@ -55,8 +55,8 @@ public final class SimVms {
     /** Qemu fails here at each start. */
     public boolean isQemuBroken;
 
-    /** Its hook never waits beyond the deadline, compares no disks, and reserves as soon as a migration begins. */
-    public boolean hasOlderHook;
+    /** Owners attach the disks after the start, so the hook does not compare them with those of other VMs. */
+    public boolean attachesDisksLater;
 
     private long starts;
 

@@ -74,7 +74,7 @@ class CommandTreeTest {
     @Test
     void supersededCommandsAreNotListedButStillRun() {
         assertThat(qf(0, "cell", "--help") + qf(64, "cell")).doesNotContain("add-host", "remove-host", "  connect");
-        assertThat(commands()).contains("vm class").doesNotContain("vm list", "cell connect");
+        assertThat(commands()).contains("vm class").doesNotContain("cell add-host");
         assertThat(qf(0, "cell", "add-host", "--help")).contains("qf cell apply");
         assertThat(qf(78, "cell", "connect", agent.resolve("absent.yaml").toString()))
                 .contains("absent.yaml");

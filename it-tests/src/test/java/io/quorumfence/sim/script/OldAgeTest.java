@@ -246,7 +246,7 @@ class OldAgeTest {
     }
 
     private void pollCatalog(Agent agent) {
-        var survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null);
+        var survey = RecoveryCalls.Survey.EMPTY;
         var capacity = new RecoveryCalls.Capacity("", 1 << 20, 1 << 20, List.of(), List.of(), survey);
         do {
             Catalog.Page page = agent.core.catalog().entries().page(polled.getOrDefault(agent.id, 0L));

@@ -85,14 +85,26 @@ class StandInCoreTest {
 
     private static AckRequest request(long sequence) {
         return new AckRequest(
-                PEER, SELF, new Incarnation(3, new UUID(5, 6)), HostPhase.JOINED, sequence, 9, 8, 1, 2, TERMS);
+                PEER,
+                SELF,
+                new Incarnation(3, new UUID(5, 6)),
+                HostPhase.JOINED,
+                sequence,
+                9,
+                8,
+                1,
+                2,
+                TERMS,
+                false,
+                false,
+                false);
     }
 
     @Test
     void itsRequestIsTheAgentsWithAFlag() {
         assertThat(core.step(ALONE, 0, new byte[0]).round()).isTrue();
         AckRequest expected =
-                new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, TERMS, true, false, true, false);
+                new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, TERMS, true, false, false);
         assertThat(core.request(0)).isEqualTo(codec.encode(expected));
 
         Ack ack = new Ack(PEER, SELF, LIFE.counter(), NOW_NS, Ack.Kind.ACKNOWLEDGED, 77, 0, 5, 1);
@@ -125,7 +137,7 @@ class StandInCoreTest {
 
         Terms sent = terms.withHold(endNs - NOW_NS);
         AckRequest expected =
-                new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, sent, true, false, true, false);
+                new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, sent, true, false, false);
         assertThat(core.request(0)).isEqualTo(codec.encode(expected));
     }
 

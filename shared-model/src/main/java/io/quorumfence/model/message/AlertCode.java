@@ -14,6 +14,10 @@ public enum AlertCode implements Message {
             "agent-hangs",
             "Several agents of the host hung in a row, and the stand-in killed them.",
             "Check the host's CPU load, memory and system disk."),
+    AGENT_TOO_OLD(
+            "agent-too-old",
+            "The host's agent is older than 0.6, so recovery does not use the host. Fencing still covers it.",
+            "Upgrade the host to 0.6.0, restart its agent, and then upgrade it to this release."),
     ALERT_UNDELIVERED(
             "alert-undelivered",
             "A receiver did not accept an alert.",

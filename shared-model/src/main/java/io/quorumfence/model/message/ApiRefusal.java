@@ -59,7 +59,9 @@ public enum ApiRefusal implements RefusalCode {
             "An agent's answer cannot be read.",
             "Read that agent's log, and compare its version with the coordinator's."),
     AGENT_TOO_OLD(
-            "agent-too-old", "An agent is too old for this request.", "Upgrade the agents before the coordinators."),
+            "agent-too-old",
+            "An agent is too old for this request.",
+            "Upgrade its host to 0.6.0, and then to this release."),
     VERSION_MISMATCH(
             "version-mismatch", "Two agents use incompatible protocol versions.", "Upgrade both to the same release."),
     RECOVERY_OFF(

@@ -3,29 +3,22 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /** Whose changes each agent has, by that agent's own feed. Not thread-safe. */
 public final class Confirmations {
 
     private final Map<HostId, Map<HostId, Long>> reached = new HashMap<>();
-    private final Set<HostId> older = new HashSet<>();
 
     /** By VM, the change that its author has named and does not have. */
     private final Map<VmId, Catalog.Change> lost = new HashMap<>();
 
     /** Notes changes that came from the host's agent itself. */
     public void note(HostId from, Catalog.Changes changes) {
-        Catalog.Sync sync = changes.sync();
-        if (sync == null) {
-            older.add(from);
-            return;
-        }
-        older.remove(from);
+        Catalog.Sync sync = Objects.requireNonNull(changes.sync());
         noteLosses(from, changes, sync);
         sync.reached()
                 .forEach(row ->
@@ -50,7 +43,7 @@ public final class Confirmations {
                 .forEach(row -> row.on(from).ifPresent(copy -> found(from, row.vm(), copy.run(), copy.version())));
     }
 
-    /** A later change of an earlier run does not contain the lost one. An older agent's later run has a low stamp. */
+    /** A later change of an earlier run does not contain the lost one. A run from before 0.3 has a low stamp. */
     private void found(HostId on, VmId vm, long run, long stamp) {
         lost.computeIfPresent(vm, (id, change) -> {
             boolean isContained = run > change.run() || (run == change.run() && stamp >= change.stamp());
@@ -81,10 +74,5 @@ public final class Confirmations {
 
     public boolean has(HostId reader, Catalog.Change change) {
         return reached(reader, change.by()) >= change.stamp();
-    }
-
-    /** Whether the host's agent is of a release that confirms nothing. */
-    public boolean isOlder(HostId host) {
-        return older.contains(host);
     }
 }

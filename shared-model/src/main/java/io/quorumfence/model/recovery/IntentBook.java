@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * off brings none back and no wall clock decides about a deadline. Not thread-safe.
  */
 public final class IntentBook {
-    /** The agent's route that takes {@link Shared}. Needs {@code Capability.INTENTS}. */
+    /** The agent's route that takes {@link Shared}.  */
     public static final String SHARE = "/v1/recovery/intents";
 
     private static final int KEPT_MAX = 2_000;

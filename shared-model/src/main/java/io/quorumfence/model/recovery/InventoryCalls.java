@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What coordinators and agents exchange about stopped VMs. Needs {@code Capability.INVENTORY}. No definitions. */
+/** What coordinators and agents exchange about stopped VMs.  No definitions. */
 public final class InventoryCalls {
     /** Takes an {@link Inquiry}. */
     public static final String INQUIRE = "/v1/recovery/inquire";

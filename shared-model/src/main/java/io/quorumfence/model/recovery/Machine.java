@@ -132,17 +132,6 @@ public record Machine(
         return parts.stream().noneMatch(part -> part.use().writesDisk() && part.tiesToHost());
     }
 
-    /** What an agent that compares only names, and copies no state, would get wrong or destroy. */
-    public Optional<String> beyondOlderAgents() {
-        if (hasFirmwareState) {
-            return Optional.of("its UEFI variables or TPM state");
-        }
-        return parts.stream()
-                .filter(part -> part.use() == Part.Use.SAME || part.knownByChecksum())
-                .map(part -> "its " + part.need())
-                .findFirst();
-    }
-
     /** Why it cannot be shown to be the same machine on another host. */
     public Optional<String> tie() {
         return firstLocalPart()

@@ -1,11 +1,9 @@
 package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.Capability;
-import io.quorumfence.model.Capability.Release;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +17,7 @@ public final class RecoveryCalls {
     /** Takes a {@link Run} that {@link Vitals#ailing} lists. The agent checks the guest again. May be repeated. */
     public static final String RESET = "/v1/recovery/reset";
 
-    /** Takes a {@link MemoryLimit}. Needs {@link Capability#MEMORY_LIMIT}. */
+    /** Takes a {@link MemoryLimit}.  */
     public static final String MEMORY = "/v1/recovery/memory";
 
     /** Takes the {@link Shutdown} that the agent has reported: no more VMs will leave. May be repeated. */
@@ -51,7 +49,16 @@ public final class RecoveryCalls {
     }
 
     /** The changes after a cursor, and the cursor for the next call. */
-    public record Feed(Cursor next, Catalog.Changes changes) {}
+    public record Feed(Cursor next, Catalog.Changes changes) {
+        /**
+         * Whether it comes from an agent before 0.6. Such an agent can publish a definition that its VM has left, and
+         * knows no intents. So recovery uses nothing that it says, while fencing treats its host as any other member.
+         */
+        public boolean isTooOld() {
+            Catalog.Sync sync = changes.sync();
+            return sync == null || sync.lives() == null;
+        }
+    }
 
     /** Asks for a report, and names the alerts that this agent shall raise for the cell. */
     public record Poll(Cursor cursor, List<Notice> alerts) {}
@@ -66,12 +73,10 @@ public final class RecoveryCalls {
     public record Notice(String code, String text) {}
 
     /**
-     * The answer to a poll.
+     * The answer to a poll. Only the feed must be there, which shows whether the agent is {@link Feed#isTooOld too old}.
      *
-     * @param capabilities see {@link Capability}; ask {@link #supported} instead
-     * @param stops null from an older agent
-     * @param intents those that have changed since the cursor; null from an older agent, and before the last page
-     * @param overdue null from an older agent
+     * @param capabilities see {@link Capability}
+     * @param intents those that have changed since the cursor; null before the last page
      */
     public record Report(
             Feed feed,
@@ -79,23 +84,7 @@ public final class RecoveryCalls {
             @Nullable List<String> capabilities,
             StopCalls.@Nullable Progress stops,
             IntentBook.@Nullable Shared intents,
-            @Nullable List<OverdueJob> overdue) {
-
-        /** The only place that tells the releases without announcements apart, by the newest field that each sends. */
-        public Set<Capability> supported() {
-            if (capabilities != null) {
-                return Capability.named(capabilities);
-            }
-            Survey survey = capacity.survey();
-            if (survey == null) {
-                return Release.V0_2.capabilities();
-            }
-            if (survey.migration() != null) {
-                return Release.AFTER_0_4.capabilities();
-            }
-            return (survey.obstacles() == null ? Release.V0_3 : Release.V0_4).capabilities();
-        }
-    }
+            @Nullable List<OverdueJob> overdue) {}
 
     /**
      * A recurring job of the agent that has no recent success.
@@ -112,7 +101,6 @@ public final class RecoveryCalls {
      * @param trouble why it takes no VM now; empty if it does
      * @param missing needs of the cell's VMs that it does not meet
      * @param migrations its outgoing migrations
-     * @param survey null from an older agent
      */
     public record Capacity(
             String trouble,
@@ -120,14 +108,9 @@ public final class RecoveryCalls {
             long availableMiB,
             List<String> missing,
             List<Migrate> migrations,
-            @Nullable Survey survey) {
+            Survey survey) {
         /** The trouble of a host whose libvirt is slow or hangs. Every release words it so. */
         public static final String NO_ANSWER = "gets no answer from libvirt";
-
-        public Capacity(
-                String trouble, long totalMiB, long availableMiB, List<String> missing, List<Migrate> migrations) {
-            this(trouble, totalMiB, availableMiB, missing, migrations, null);
-        }
     }
 
     /**
@@ -136,12 +119,9 @@ public final class RecoveryCalls {
      * @param findings the parts that have a flaw here
      * @param shutOff names of the VMs that are defined here and do not run; listed only while the host is drained
      * @param vitals null if the agent does not watch them
-     * @param direct true if the agent takes {@link #isDirect direct} requests; null from an older one
-     * @param obstacles null from an older agent
+     * @param direct always true; a coordinator of 0.6 makes {@link #isDirect direct} requests only then
      * @param shutdown null unless the host shuts down
-     * @param migration null from an older agent, which does not supervise its migrations
-     * @param hugePages null from an older agent
-     * @param usage null from an older agent, and before the first measurement
+     * @param usage null before the first measurement
      */
     public record Survey(
             List<Finding> findings,
@@ -153,36 +133,8 @@ public final class RecoveryCalls {
             @Nullable MigrationReport migration,
             @Nullable HugePages hugePages,
             @Nullable HostUsage usage) {
-        public Survey(
-                List<Finding> findings,
-                List<String> shutOff,
-                @Nullable Vitals vitals,
-                @Nullable Boolean direct,
-                @Nullable List<Obstacle> obstacles,
-                @Nullable Shutdown shutdown,
-                @Nullable MigrationReport migration,
-                @Nullable HugePages hugePages) {
-            this(findings, shutOff, vitals, direct, obstacles, shutdown, migration, hugePages, null);
-        }
-
-        public Survey(
-                List<Finding> findings,
-                List<String> shutOff,
-                @Nullable Vitals vitals,
-                @Nullable Boolean direct,
-                @Nullable List<Obstacle> obstacles,
-                @Nullable Shutdown shutdown,
-                @Nullable MigrationReport migration) {
-            this(findings, shutOff, vitals, direct, obstacles, shutdown, migration, null);
-        }
-
-        public Survey(List<Finding> findings, List<String> shutOff, @Nullable Vitals vitals, @Nullable Boolean direct) {
-            this(findings, shutOff, vitals, direct, null, null, null);
-        }
-
-        public Survey(List<Finding> findings, List<String> shutOff) {
-            this(findings, shutOff, null, null, null, null, null);
-        }
+        /** Of a host that has nothing to report. */
+        public static final Survey EMPTY = new Survey(List.of(), List.of(), null, true, null, null, null, null, null);
 
         public Survey with(List<Obstacle> found) {
             return new Survey(findings, shutOff, vitals, direct, found, shutdown, migration, hugePages, usage);
@@ -219,9 +171,9 @@ public final class RecoveryCalls {
     /**
      * The flaw of the part with this {@link Part#key}.
      *
-     * @param flaw one that every release can read
-     * @param exact the name of the real flaw; null from an older agent
-     * @param why as in {@link Part.Sight}; null from an older agent
+     * @param flaw what a coordinator goes by that does not know the real flaw
+     * @param exact the name of the real flaw
+     * @param why as in {@link Part.Sight}
      */
     public record Finding(
             String part,
@@ -247,18 +199,17 @@ public final class RecoveryCalls {
     /**
      * Redeem the permit and start the VM, if its latest run is still this one. May be repeated.
      *
-     * @param edit the agent's entry must be at least this new; null for an older agent
+     * @param edit the agent's entry must be at least this new
      * @param source null unless an operator starts a stopped VM
      */
-    public record Start(
-            VmId vm, long run, long permit, @Nullable Long edit, InventoryCalls.@Nullable Source source) {}
+    public record Start(VmId vm, long run, long permit, long edit, InventoryCalls.@Nullable Source source) {}
 
     /**
      * Live-migrate the VM to another member. May be repeated.
      *
      * @param plane the network to use; empty for the first one
      * @param unsafe skip libvirt's check that the disks are shared and uncached
-     * @param limits null for an agent that reports no {@link Survey#migration}, because it refuses the field
+     * @param limits null for those of a drain
      */
     public record Migrate(
             VmId vm,
@@ -305,7 +256,7 @@ public final class RecoveryCalls {
      * @param retries VMs whose crashes and failures are forgotten
      * @param force a VM that may start from its entry although that may be out of date
      * @param forget a VM that is down and shall stay so
-     * @param origins null unless there are some, because an older agent refuses the field
+     * @param origins null unless there are some
      */
     public record Edit(
             List<Catalog.Policy> policies,
@@ -325,25 +276,6 @@ public final class RecoveryCalls {
 
         public Edit(List<Catalog.Policy> policies, List<Catalog.Drain> drains, List<VmId> retries) {
             this(policies, drains, retries, null, null);
-        }
-
-        /** For an agent without {@link Capability#UNKNOWN_FIELDS}. */
-        public Edit withoutUnknownFields() {
-            return new Edit(
-                    policies.stream()
-                            .map(it -> new Catalog.Policy(it.vm(), it.revision(), it.policy(), it.newerRevision()))
-                            .toList(),
-                    drains.stream()
-                            .map(it -> new Catalog.Drain(it.host(), it.revision(), it.drained(), it.by(), it.why()))
-                            .toList(),
-                    retries,
-                    force,
-                    forget,
-                    origins == null
-                            ? null
-                            : origins.stream()
-                                    .map(it -> new VmOrigin(it.vm(), it.revision(), it.from(), it.to(), it.homes()))
-                                    .toList());
         }
     }
 

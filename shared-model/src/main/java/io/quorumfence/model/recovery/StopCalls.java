@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The orders that stop a guest or the whole cell. They need {@link Capability#STOPS}, and may be repeated. */
+/** The orders that stop a guest or the whole cell. They may be repeated. */
 public final class StopCalls {
     /** Takes a {@link Stop}. */
     public static final String STOP = "/v1/recovery/stop";
@@ -85,7 +85,7 @@ public final class StopCalls {
      *
      * @param cell the latest order for this boot, if there was one
      * @param powersOff the agent has asked systemd to power the host off
-     * @param over the revision of the latest order that binds nobody any more; null from an agent before 0.6
+     * @param over the revision of the latest order that binds nobody any more
      * @param retried the VMs that an operator wants restarted although a shutdown of the cell binds this host
      */
     public record Progress(

@@ -35,7 +35,7 @@ class IntentBookTest {
 
     private boolean startsFor(String inquiry, long nowNs) {
         var source = new InventoryCalls.Source(inquiry, new HostId("h1"), 1, 1, false);
-        return book.objection(new RecoveryCalls.Start(VM, RUN, 1, null, source), nowNs)
+        return book.objection(new RecoveryCalls.Start(VM, RUN, 1, 0, source), nowNs)
                 .isEmpty();
     }
 
@@ -66,9 +66,9 @@ class IntentBookTest {
     @Test
     void aStopBarsOnlyTheFailoverOfItsOwnRun() {
         merge(intent(VM, 1, Goal.STOP, Stage.DONE), 0);
-        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN, 1, null, null), 0))
+        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN, 1, 0, null), 0))
                 .isPresent();
-        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN + 1, 1, null, null), 0))
+        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN + 1, 1, 0, null), 0))
                 .isEmpty();
     }
 
@@ -86,7 +86,7 @@ class IntentBookTest {
     @Test
     void aFailedStopBarsNoFailover() {
         merge(intent(VM, 1, Goal.SHUT_DOWN, Stage.FAILED), 0);
-        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN, 1, null, null), 0))
+        assertThat(book.objection(new RecoveryCalls.Start(VM, RUN, 1, 0, null), 0))
                 .isEmpty();
     }
 

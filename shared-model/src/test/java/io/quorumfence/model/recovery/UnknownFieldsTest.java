@@ -163,11 +163,10 @@ class UnknownFieldsTest {
     }
 
     @Test
-    void anOperatorsEditKeepsThemUnlessItsAgentWouldRefuseThem() throws InvalidMessage {
+    void anOperatorsEditKeepsThem() throws InvalidMessage {
         Edit edit = edit(merged(later(levels())));
         assertThat(json(edit).findValues("future")).hasSize(4);
         assertThat(Messages.readRequest(json(edit), Edit.class)).isEqualTo(edit);
-        assertThat(edit.withoutUnknownFields()).isEqualTo(edit(merged(known())));
     }
 
     private static Edit edit(Catalog catalog) {

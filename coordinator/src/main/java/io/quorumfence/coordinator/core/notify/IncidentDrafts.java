@@ -28,7 +28,7 @@ final class IncidentDrafts {
     static final String SHUT_DOWN = "host-shut-down";
 
     private static final Duration BRIEF = Duration.ofSeconds(2);
-    /** At a shutdown, an older agent gives up its lease some storage writes before the record says why. */
+    /** At a shutdown, a host may give up its lease some storage writes before the record says why. */
     private static final Duration MAY_BE_SHUTDOWN = Duration.ofSeconds(20);
 
     private IncidentDrafts() {}
@@ -36,7 +36,7 @@ final class IncidentDrafts {
     static List<Draft> of(Moment now) {
         Map<Topic, Draft> drafts = new LinkedHashMap<>();
         for (Incident incident : now.cell().incidents()) {
-            String id = Objects.requireNonNull(incident.id());
+            String id = incident.id();
             Topic failed = new Topic(FAILED, id, Severity.CRITICAL.word());
             Topic planned = new Topic(SHUT_DOWN, id, Severity.INFO.word());
             boolean wasPlanned = now.log().open(planned).isPresent();
@@ -86,7 +86,7 @@ final class IncidentDrafts {
         List<String> ids = new ArrayList<>(told.map(Content::vms).orElse(List.of()));
         // Once a VM has been reported as running, its later troubles are not this incident's.
         if (told.filter(content -> content.phase() != Phase.BEGUN).isEmpty()) {
-            ids.addAll(Objects.requireNonNull(incident.vmIds()));
+            ids.addAll(incident.vmIds());
         }
         List<VmCondition> vms = VmDrafts.among(ids, now.cell());
         List<VmCondition> down = vms.stream().filter(vm -> !VmDrafts.runs(vm)).toList();

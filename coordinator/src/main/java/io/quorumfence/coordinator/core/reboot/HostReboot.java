@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Takes one host through a rolling reboot: drain, command, reboot, return. Each step follows from the cell and the
@@ -70,8 +69,7 @@ public final class HostReboot {
 
     /** @param sight empty while no coordinator answers */
     public Step step(Optional<RebootSight> sight, RebootStage stage, long nowNs) {
-        Optional<RebootSight> cell = sight.filter(
-                seen -> seen.recovery().current() && seen.recovery().away() != null);
+        Optional<RebootSight> cell = sight.filter(seen -> seen.recovery().current());
         if (stage != RebootStage.UNKNOWN) {
             mayBeDown = stage == RebootStage.SHUTTING_DOWN;
         }
@@ -170,8 +168,7 @@ public final class HostReboot {
         if (held.isPresent()) {
             return forStorage(held.get());
         }
-        List<Recovery.AwayVm> away = Stream.ofNullable(cell.recovery().away())
-                .flatMap(List::stream)
+        List<Recovery.AwayVm> away = cell.recovery().away().stream()
                 .filter(vm ->
                         !staysDrained && vm.home().equals(host) && !vm.state().equals("stays"))
                 .filter(vm -> !(vm.state().equals("blocked") && round.ignored().contains(vm.name())))

@@ -60,8 +60,7 @@ public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.Cel
 
     /** The storages on the hosts that are restoring copies. */
     public List<String> resyncing() {
-        return Stream.ofNullable(recovery.storages())
-                .flatMap(List::stream)
+        return recovery.storages().stream()
                 .filter(answer -> answer.resync() != null)
                 .map(StorageAnswer::storage)
                 .distinct()
@@ -122,8 +121,7 @@ public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.Cel
 
     /** The time since a migration from or to the host last made progress. Empty if none reports that. */
     Optional<Long> sinceProgressMs(String host) {
-        return Stream.ofNullable(recovery.migrations())
-                .flatMap(List::stream)
+        return recovery.migrations().stream()
                 .filter(vm -> vm.host().equals(host) || vm.destination().equals(host))
                 .map(MigrationProgress::sinceProgressMs)
                 .min(Long::compare);

@@ -150,7 +150,7 @@ final class StorageWait {
     }
 
     private static Stream<StorageAnswer> answers(RebootSight cell) {
-        return Stream.ofNullable(cell.recovery().storages()).flatMap(List::stream);
+        return cell.recovery().storages().stream();
     }
 
     private static String key(StorageAnswer answer) {

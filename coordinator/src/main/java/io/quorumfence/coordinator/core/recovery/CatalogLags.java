@@ -38,7 +38,7 @@ final class CatalogLags {
         Map<HostId, Lag> before = lags.getOrDefault(reader, Map.of());
         Map<HostId, Lag> now = new HashMap<>();
         Map<HostId, Long> stuck = new HashMap<>();
-        for (HostId author : confirmations.isOlder(reader) ? Set.<HostId>of() : authors) {
+        for (HostId author : authors) {
             long stamp = confirmations.reached(reader, author);
             if (!author.equals(reader)
                     && catalog.reached(author) > stamp

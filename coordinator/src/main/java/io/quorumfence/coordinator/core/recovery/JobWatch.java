@@ -46,6 +46,7 @@ public final class JobWatch {
         final RecurringJob reports;
         List<OverdueJob> overdue = List.of();
         long fitSinceNs = Long.MAX_VALUE;
+        boolean isTooOld;
 
         Agent(HostId host) {
             reports = new RecurringJob("get the recovery report of " + host);
@@ -73,6 +74,13 @@ public final class JobWatch {
     void reported(HostId host, List<OverdueJob> overdue, long nowNs) {
         agent(host).reports.succeeded(nowNs);
         agent(host).overdue = overdue;
+        agent(host).isTooOld = false;
+    }
+
+    /** The agent has answered, and is too old for recovery. The jobs that fail for that reason raise no alert. */
+    void refused(HostId host, long nowNs) {
+        reported(host, List.of(), nowNs);
+        agent(host).isTooOld = true;
     }
 
     private Agent agent(HostId host) {
@@ -130,6 +138,7 @@ public final class JobWatch {
     private boolean couldServe(HostId peer, long nowNs) {
         Agent agent = agents.get(peer);
         return agent != null
+                && !agent.isTooOld
                 && agent.fitSinceNs < nowNs - RecurringJob.LIMIT_NS
                 && agent.reports.overdue(nowNs).isEmpty();
     }
@@ -169,6 +178,14 @@ public final class JobWatch {
             alerts.add(alert(unplanned.get()));
             return;
         }
+        agents.forEach((host, agent) -> {
+            if (agent.isTooOld && agent.fitSinceNs != Long.MAX_VALUE) {
+                AlertCode code = AlertCode.AGENT_TOO_OLD;
+                String text = "The agent of " + host + " is older than 0.6. Recovery gives " + host
+                        + " no VM, and restarts its VMs only if you force that.";
+                alerts.add(new Alert(code.code(), text, code.remedy(), host.value(), List.of(), List.of()));
+            }
+        });
         if (lacksCatalog) {
             String errors = agents.values().stream()
                     .flatMap(agent -> agent.reports.failure().stream())

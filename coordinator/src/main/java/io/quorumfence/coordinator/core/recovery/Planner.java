@@ -24,7 +24,6 @@ import io.quorumfence.coordinator.core.recovery.maintenance.Shutdowns;
 import io.quorumfence.coordinator.core.recovery.placement.HostFindings;
 import io.quorumfence.coordinator.core.recovery.placement.MigrationTimes;
 import io.quorumfence.coordinator.core.recovery.placement.RecentEvents;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -44,6 +43,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -81,6 +81,8 @@ public final class Planner {
     private final RecoveryAlerts summary = new RecoveryAlerts();
     private final Map<HostId, HostFindings> reports = new TreeMap<>();
     private final Map<HostId, Long> unheardSinceNs = new HashMap<>();
+    /** The hosts whose latest report was {@link RecoveryCalls.Feed#isTooOld too old}. They count as silent. */
+    private final Set<HostId> tooOld = new TreeSet<>();
 
     /** Recovery waits for the pages of the others as long as they come. */
     private final Set<HostId> readWhole = new HashSet<>();
@@ -106,6 +108,13 @@ public final class Planner {
     }
 
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
+        if (report.feed().isTooOld()) {
+            tooOld.add(host);
+            reports.remove(host);
+            jobs.refused(host, nowNs);
+            return;
+        }
+        tooOld.remove(host);
         List<VmEntry> entries = report.feed().changes().vms();
         List<VmEntry> before = entries.stream()
                 .flatMap(entry -> catalog.vm(entry.vm()).stream())
@@ -209,6 +218,7 @@ public final class Planner {
                         intents.sequence(),
                         facts.withoutLatencyBelow(settings.slowStorage().toMillis()),
                         reports.values().stream().map(HostFindings::essence).toList(),
+                        Set.copyOf(tooOld),
                         recent),
                 nowNs);
         if (inputs.isCurrent(rested) && intents.areClosed() && losses.areSettled()) {
@@ -300,7 +310,7 @@ public final class Planner {
                                 .toList());
     }
 
-    /** What the VM's agent reports of its migration. Empty before it sends memory, and from an older agent. */
+    /** What the VM's agent reports of its migration. Empty before it sends memory. */
     public Optional<MigrationReport.Transfer> transfer(VmOutlook vm) {
         return vm.phase() == Phase.MIGRATING
                 ? times().report(vm.host()).flatMap(report -> report.transfer(vm.vm()))
@@ -320,7 +330,8 @@ public final class Planner {
         return () -> {
             Catalog copy = new Catalog();
             copy.merge(all);
-            return new Balancer(new Pass(settings, copy, facts, findings, new Confirmations(), events, nowNs)).plan();
+            return new Balancer(new Pass(settings, copy, facts, findings, new Confirmations(), Set.of(), events, nowNs))
+                    .plan();
         };
     }
 
@@ -382,52 +393,24 @@ public final class Planner {
         return Optional.ofNullable(reports.get(host)).map(report -> report.capacity);
     }
 
+    /** The first of these hosts that gets no order, because its agent is too old. */
+    public Optional<HostId> firstTooOld(Stream<HostId> hosts) {
+        return hosts.filter(tooOld::contains).findFirst();
+    }
+
     /** The agents that have reported lately. */
     public List<HostId> reporting() {
         return List.copyOf(reports.keySet());
     }
 
-    /** Those of {@link #reporting} that know all fields of an edit. */
-    public List<HostId> reportingCurrent() {
-        return supporting(Capability.MACHINE_CHECKS);
-    }
-
-    private List<HostId> supporting(Capability capability) {
-        return reports.entrySet().stream()
-                .filter(host -> host.getValue().supports(capability))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    /**
-     * The agents that get an edit of policies, drains and retries. An older agent refuses newer fields, and its
-     * retry drops what the entry says of the machine, a hold included.
-     */
-    public List<HostId> takers(RecoveryCalls.Edit edit) {
-        if (edit.origins() != null) {
-            return supporting(Capability.VM_ORIGINS);
-        }
-        boolean needsCurrent = edit.policies().stream().anyMatch(set -> set.newerRevision() != null)
-                || edit.retries().stream()
-                        .anyMatch(vm -> catalog.vm(vm).flatMap(catalog::hold).isPresent());
-        List<HostId> current = reportingCurrent();
-        return needsCurrent || (!edit.retries().isEmpty() && !current.isEmpty()) ? current : reporting();
-    }
-
-    /** The edit in the form that this one of its {@link #takers} accepts. */
-    public RecoveryCalls.Edit editFor(HostId host, RecoveryCalls.Edit edit) {
-        return supporting(Capability.UNKNOWN_FIELDS).contains(host) ? edit : edit.withoutUnknownFields();
-    }
-
     /**
      * The names of the VMs that are defined on a drained host and do not run, so that they stay behind. Empty until its
-     * agent knows of the drain, and for an older or a silent agent.
+     * agent knows of the drain, and for a silent agent.
      */
     public Optional<List<String>> shutOff(HostId host) {
         return Optional.ofNullable(reports.get(host))
                 .filter(report -> catalog.drain(host).equals(Optional.ofNullable(ownDrains.get(host))))
-                .map(report -> report.capacity.survey())
-                .map(RecoveryCalls.Survey::shutOff);
+                .map(report -> report.capacity.survey().shutOff());
     }
 
     /** Why the VM must not start from its catalog entry, as a step would find now. */
@@ -456,7 +439,7 @@ public final class Planner {
     /** The first catalog to arrive may be that of a host that was off while an owner stopped a VM. */
     private boolean hasCatalogs(CellFacts facts, long nowNs) {
         List<HostId> unheard = facts.having(CellFacts.Health.FIT).stream()
-                .filter(host -> !reports.containsKey(host))
+                .filter(host -> !reports.containsKey(host) && !tooOld.contains(host))
                 .toList();
         unheardSinceNs.keySet().retainAll(unheard);
         unheard.forEach(host -> unheardSinceNs.putIfAbsent(host, nowNs));
@@ -465,7 +448,7 @@ public final class Planner {
     }
 
     private Pass pass(CellFacts facts, long nowNs) {
-        return new Pass(settings, catalog, facts, reports, confirmations, recent, nowNs);
+        return new Pass(settings, catalog, facts, reports, confirmations, tooOld, recent, nowNs);
     }
 
     Pass passWithMigrations(CellFacts facts, long nowNs) {
@@ -483,7 +466,7 @@ public final class Planner {
     }
 
     private Holds holds() {
-        return new Holds(catalog, reports, confirmations);
+        return new Holds(catalog, reports, confirmations, tooOld);
     }
 
     private VmOutlook atRest(Pass pass, VmEntry entry) {

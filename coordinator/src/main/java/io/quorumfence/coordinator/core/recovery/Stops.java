@@ -69,9 +69,9 @@ public final class Stops {
                 .isPresent();
     }
 
-    /** Whether only hosts that missed a shutdown of the cell are on. An older agent could never say that it is over. */
+    /** Whether only hosts that missed a shutdown of the cell are on.  */
     public boolean isCellOff() {
-        return recorded > over && agents.values().stream().anyMatch(heard -> heard.progress.over() != null);
+        return recorded > over && !agents.isEmpty();
     }
 
     public boolean isPoweringOff() {
@@ -89,11 +89,6 @@ public final class Stops {
     private static boolean has(Heard heard, CellOrder order) {
         CellOrder own = heard.progress.cell();
         return own != null && CellOrder.ORDER.compare(own, order) >= 0;
-    }
-
-    /** False for an older agent. */
-    public boolean takesOrders(HostId host) {
-        return agents.containsKey(host);
     }
 
     /** The order for the hosts' present boots. If one is under way, the earlier deadline stands. */

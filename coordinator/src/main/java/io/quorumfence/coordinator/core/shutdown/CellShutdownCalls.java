@@ -9,7 +9,6 @@ import io.quorumfence.coordinator.view.Stopping.CellStop;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.ShutdownProof;
 import io.quorumfence.model.message.ApiRefusal;
-import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.RefusalCode;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -17,6 +16,7 @@ import io.quorumfence.model.recovery.StopCalls.CellOrder;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Decides the calls of {@code qf cell shutdown}, for the API and the simulator. Use it on the planner's thread. */
 public record CellShutdownCalls(CellView view, Planner planner) {
@@ -31,14 +31,12 @@ public record CellShutdownCalls(CellView view, Planner planner) {
     public record Nothing() implements Decision {}
 
     public Decision order(long deadlineMs, String by, long wallMs) {
-        List<HostId> older = planner.reporting().stream()
-                .filter(host -> !planner.stops().takesOrders(host))
-                .toList();
-        return older.isEmpty()
-                ? new Send(next(deadlineMs, by, wallMs), planner.reporting())
-                : new Refuse(
-                        ApiRefusal.AGENT_TOO_OLD,
-                        "upgrade the agent on " + Phrases.some(older) + ", or power all hosts off together");
+        Stream<HostId> living =
+                CellFacts.of(view).stream().flatMap(facts -> facts.having(CellFacts.Health.FIT).stream());
+        return planner.firstTooOld(living)
+                .<Decision>map(host -> new Refuse(
+                        ApiRefusal.AGENT_TOO_OLD, "upgrade the agent on " + host + ", or power all hosts off together"))
+                .orElseGet(() -> new Send(next(deadlineMs, by, wallMs), planner.reporting()));
     }
 
     public Decision cancel(String by, long wallMs) {

@@ -13,6 +13,7 @@ import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.recovery.CellFacts.Health;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
@@ -36,7 +37,10 @@ class BusyDestinationTest {
     private void slow(String what) {
         switch (what) {
             case "libvirt" ->
-                rig.capacities.put(H2, new Capacity(Capacity.NO_ANSWER, 4_608, 4_608, List.of(), List.of()));
+                rig.capacities.put(
+                        H2,
+                        new Capacity(
+                                Capacity.NO_ANSWER, 4_608, 4_608, List.of(), List.of(), RecoveryCalls.Survey.EMPTY));
             case "reports" -> rig.capacities.remove(H2);
             default -> rig.set(H2, Health.UNFIT);
         }

@@ -36,7 +36,15 @@ class CpuPlacementTest {
     /** An older agent gives no reason. */
     private void misses(HostId host, String why) {
         Survey survey = new Survey(
-                List.of(new Finding(CPU.key(), Part.Flaw.MISSING, why)), List.of(), null, null, null, null, null);
+                List.of(new Finding(CPU.key(), Part.Flaw.MISSING, why)),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
         rig.capacities.put(host, new Capacity("", 4_608, 4_608, List.of(), List.of(), survey));
     }
 

@@ -49,8 +49,7 @@ class HugePagePlacementTest {
                         ordinaryMiB + Stream.of(pools).mapToLong(Pool::freeMiB).sum(),
                         List.of(),
                         List.of(),
-                        new Survey(List.of(), List.of(), null, null, null, null, null)
-                                .with(new HugePages(SMALL, List.of(pools)))));
+                        Survey.EMPTY.with(new HugePages(SMALL, List.of(pools)))));
     }
 
     private static Pool free(long pageKiB, long freeMiB) {
@@ -180,7 +179,8 @@ class HugePagePlacementTest {
     @Test
     void thePoolsSurviveTheWire() throws InvalidMessage {
         report(H2, 1, free(SMALL, 2));
-        RecoveryCalls.Capacity sent = rig.capacities.getOrDefault(H2, new Capacity("", 0, 0, List.of(), List.of()));
+        RecoveryCalls.Capacity sent = rig.capacities.getOrDefault(
+                H2, new Capacity("", 0, 0, List.of(), List.of(), RecoveryCalls.Survey.EMPTY));
         assertThat(Messages.readResponse(Messages.tree(Messages.toMap(sent)), Capacity.class))
                 .isEqualTo(sent);
     }

@@ -180,7 +180,7 @@ class LossPlansTest {
                 IntStream.range(0, 20).mapToObj(n -> new HostId("k" + n)).toList();
         for (HostId host : hosts) {
             rig.set(host, Health.FIT);
-            rig.older(host);
+            rig.survey(host, List.of());
             IntStream.range(0, 30).forEach(n -> rig.vm(host, 5_000, VmPolicy.UNSET));
         }
         rig.run(hosts.size());

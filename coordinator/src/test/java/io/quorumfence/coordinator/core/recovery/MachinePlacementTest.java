@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.coordinator.core.recovery.CellFacts.Health;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
@@ -20,13 +19,11 @@ import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Flaw;
 import io.quorumfence.model.recovery.Part.Use;
 import io.quorumfence.model.recovery.RecoveryCalls;
-import io.quorumfence.model.recovery.UnknownFields;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.model.recovery.VolumeFact;
-import io.quorumfence.wire.api.Messages;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,13 +124,6 @@ class MachinePlacementTest {
     }
 
     @Test
-    void anAgentThatChecksNoReplicaGetsOnlyAVmWhoseWritesReachedIt() {
-        rig.machine(H1, VolumeFact.published(DISK, Map.of(VolumeFact.CURRENT_REPLICAS, "h1,h3"), List.of()));
-        List.of(H2, H3).forEach(host -> rig.survey(host, Map.of()));
-        assertThat(rig.destinations(1)).containsExactly(H3);
-    }
-
-    @Test
     void aFlawIsAboutOneFileAndNotAboutItsName() {
         rig.machine(H1, DISK);
         rig.survey(H2, Map.of(new Part(DISK.need(), Use.DISK, List.of("export other:/b.img")), Flaw.DIFFERENT));
@@ -220,69 +210,13 @@ class MachinePlacementTest {
     }
 
     @Test
-    void anOlderAgentGetsAPlainVmLastAndFirmwareStateNever() {
-        rig.older(H2);
-        VmEntry plain = rig.machine(H1, DISK);
-        VmEntry uefi = rig.machine(H1);
-        rig.describe(uefi, new Machine(H1, "", List.of(), true, false, null, false, List.of()));
-        assertThat(rig.destinations(1)).containsExactly(H3, H3);
-        rig.set(H3, Health.UNFIT);
-        rig.run(33);
-        assertThat(rig.outlook(plain).destination()).isEqualTo(H2);
-        assertThat(rig.outlook(uefi).detail()).contains("h2 runs an older agent", "UEFI");
-    }
-
-    @Test
-    void anOlderEntryIsPlacedByNamesOnACurrentAgent() {
+    void anEntryWithoutAMachineIsPlacedByNames() {
         rig.vm(H1, new VmProfile("a", 1, List.of("path /a"), VmPolicy.UNSET, false, "", false, List.of()));
         rig.capacities.put(
                 H2,
                 new RecoveryCalls.Capacity(
-                        "",
-                        9_999,
-                        9_999,
-                        List.of("path /a"),
-                        List.of(),
-                        new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null)));
+                        "", 9_999, 9_999, List.of("path /a"), List.of(), RecoveryCalls.Survey.EMPTY));
         assertThat(rig.destinations(1)).containsExactly(H3);
-    }
-
-    @Test
-    void onlyACurrentAgentFindsANewFieldInItsStartOrder() {
-        rig.older(H2);
-        rig.grant(rig.machine(H1), H2);
-        rig.grant(rig.machine(H1), H3);
-        assertThat(rig.run(1))
-                .map(command -> List.copyOf(Messages.toMap(((RecoveryCommand.StartVm) command).order())
-                        .keySet()))
-                .containsExactly(List.of("vm", "run", "permit"), List.of("vm", "run", "permit", "edit"));
-    }
-
-    @Test
-    void onlyAnAgentThatKeepsUnknownFieldsIsSentThem() {
-        Catalog.Drain drain = new Catalog.Drain(H1, 1, true, "ann", "", new UnknownFields(Map.of("until", "5")));
-        RecoveryCalls.Edit edit = new RecoveryCalls.Edit(List.of(), List.of(drain), List.of());
-        RecoveryCalls.Feed feed = new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, rig.catalog.since(0));
-        RecoveryCalls.Capacity capacity = new RecoveryCalls.Capacity("", 0, 0, List.of(), List.of());
-        rig.planner.reported(H1, new RecoveryCalls.Report(feed, capacity, Capability.announced(), null, null, null), 0);
-        rig.planner.reported(
-                H2, new RecoveryCalls.Report(feed, capacity, List.of("RECOVERY", "STOPS"), null, null, null), 0);
-
-        assertThat(Messages.toMap(rig.planner.editFor(H1, edit)).toString()).contains("until=5");
-        assertThat(rig.planner.editFor(H2, edit).drains()).containsExactly(new Catalog.Drain(H1, 1, true, "ann", ""));
-    }
-
-    @Test
-    void aPlainRetryGoesToOlderAgentsOnlyIfThereIsNoOther() {
-        RecoveryCalls.Edit retry = new RecoveryCalls.Edit(
-                List.of(), List.of(), List.of(rig.machine(H1).vm()));
-        rig.older(H1);
-        rig.older(H2);
-        rig.run(1);
-        assertThat(rig.planner.takers(retry)).containsExactly(H3);
-        rig.older(H3);
-        rig.run(1);
-        assertThat(rig.planner.takers(retry)).containsExactly(H1, H2, H3);
     }
 
     @Test

@@ -46,7 +46,8 @@ class MigrationPlanningTest {
         List<Migrate> orders = Stream.of(transfers)
                 .map(transfer -> new Migrate(transfer.vm(), H2, RecoveryCalls.Transport.SSH, "", false, null))
                 .toList();
-        RecoveryCalls.Survey survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, shutdown, null)
+        RecoveryCalls.Survey survey = new RecoveryCalls.Survey(
+                        List.of(), List.of(), null, null, null, shutdown, null, null, null)
                 .with(new MigrationReport(List.of(transfers), List.of(link), sizes));
         String trouble = shutdown == null ? "" : "is shutting down";
         rig.capacities.put(host, new Capacity(trouble, totalMiB, totalMiB, List.of(), orders, survey));
@@ -88,12 +89,10 @@ class MigrationPlanningTest {
     }
 
     @Test
-    void sendsLimitsOnlyToAnAgentThatSupervises() {
+    void sendsTheLimitsOfTheSettings() {
         vm(GIB);
         drain();
         assertThat(orders(1)).extracting(Migrate::limits).containsExactly(new Migrate.Limits(5_000, 60_000));
-        rig.older(H1);
-        assertThat(orders(4)).singleElement().matches(order -> order.limits() == null);
     }
 
     @Test
@@ -171,7 +170,7 @@ class MigrationPlanningTest {
         report(H1, GIB, new Link("a", 25_000L, 50_000_000L), List.of());
         assertThat(estimate().basis()).isEqualTo(Basis.MEASURED);
         assertThat(estimate().bytesPerSecond()).isEqualTo(50_000_000);
-        rig.older(H1);
+        rig.survey(H1, List.of());
         assertThat(estimate().basis()).isEqualTo(Basis.ASSUMED);
     }
 

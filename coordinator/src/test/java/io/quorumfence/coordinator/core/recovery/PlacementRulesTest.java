@@ -65,8 +65,7 @@ class PlacementRulesTest {
         rig.grant(rig.vm(H1, 1, together("a")), H2);
         rig.set(H1, CellFacts.Health.GONE);
         assertThat(rig.run(1))
-                .containsExactly(
-                        new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, null, null)));
+                .containsExactly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, 0, null)));
     }
 
     @Test
@@ -132,7 +131,8 @@ class PlacementRulesTest {
                             4_608,
                             List.of(),
                             List.of(),
-                            new RecoveryCalls.Survey(List.of(), List.of(), vitals, null, null, null, null)));
+                            new RecoveryCalls.Survey(
+                                    List.of(), List.of(), vitals, null, null, null, null, null, null)));
         });
         VmEntry free = rig.vm(H1);
         assertThat(rig.run(1)).singleElement().asString().contains(free.vm().toString());

@@ -22,6 +22,7 @@ import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,9 @@ final class PlannerRig {
     Verdict verdict = new Verdict.Pending(Awaited.PROOF, "", 0, List.of());
     long latencyMs;
     boolean onHold;
+    /** What these hosts send in place of the catalog. */
+    final Map<HostId, Catalog.Changes> feeds = new HashMap<>();
+
     private long nowNs;
 
     PlannerRig(RecoverySettings.Mode mode) {
@@ -58,13 +62,8 @@ final class PlannerRig {
         planner = new Planner(new CellId("c"), settings, "p", false);
         for (HostId host : List.of(H1, H2, H3)) {
             set(host, Health.FIT);
-            older(host);
+            survey(host, List.of());
         }
-    }
-
-    /** The host reports as an older agent does. */
-    void older(HostId host) {
-        capacities.put(host, new Capacity("", 4_608, 4_608, List.of(), List.of()));
     }
 
     void survey(HostId host, Map<Part, Part.Flaw> flaws) {
@@ -83,14 +82,13 @@ final class PlannerRig {
                         4_608,
                         List.of(),
                         List.of(),
-                        new RecoveryCalls.Survey(findings, List.of(), null, null, null, null, null)));
+                        new RecoveryCalls.Survey(findings, List.of(), null, null, null, null, null, null, null)));
     }
 
     /** A fit host with ten CPUs, and so much memory for VMs. */
     void host(HostId host, long roomMiB, long availableMiB, int cpuPercent, HostUsage.Vm... vms) {
         set(host, Health.FIT);
-        RecoveryCalls.Survey survey = new RecoveryCalls.Survey(List.of(), List.of(), null, null, null, null, null)
-                .with(new HostUsage(10, cpuPercent, List.of(vms)));
+        RecoveryCalls.Survey survey = RecoveryCalls.Survey.EMPTY.with(new HostUsage(10, cpuPercent, List.of(vms)));
         capacities.put(host, new Capacity("", roomMiB + 512, availableMiB, List.of(), List.of(), survey));
     }
 
@@ -188,9 +186,11 @@ final class PlannerRig {
         List<RecoveryCommand> commands = new ArrayList<>();
         for (int i = 0; i < seconds; i++) {
             nowNs += 1_000_000_000L;
-            RecoveryCalls.Feed feed = new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, catalog.since(0));
-            capacities.forEach((host, capacity) ->
-                    planner.reported(host, new RecoveryCalls.Report(feed, capacity, null, null, null, null), nowNs));
+            Catalog.Changes all = catalog.since(0);
+            capacities.forEach((host, capacity) -> {
+                var feed = new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, feeds.getOrDefault(host, all));
+                planner.reported(host, new RecoveryCalls.Report(feed, capacity, null, null, null, null), nowNs);
+            });
             commands.addAll(planner.step(Optional.of(facts()), id -> Optional.of(verdict), nowNs));
         }
         return commands;

@@ -116,7 +116,8 @@ class PlannerTest {
 
     @Test
     void avoidsAHostThatLacksANetworkOrIsNotAllowedOrRunsAGroupMate() {
-        rig.capacities.put(H2, new Capacity("", 99_999, 99_999, List.of("network lan"), List.of()));
+        rig.capacities.put(
+                H2, new Capacity("", 99_999, 99_999, List.of("network lan"), List.of(), RecoveryCalls.Survey.EMPTY));
         rig.vm(H2, 1, APART);
         rig.vm(H1, new VmProfile("a", 1, List.of("network lan"), VmPolicy.UNSET, false, "", false, List.of()));
         rig.vm(H1, 1, new VmPolicy(null, null, List.of(H3), null, null));
@@ -205,7 +206,7 @@ class PlannerTest {
         rig.grantDirect(first, H3);
         rig.grantDirect(rig.vm(H1, 1, APART), H3);
         assertThat(rig.run(10))
-                .containsOnly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, null, null)));
+                .containsOnly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, 0, null)));
     }
 
     @Test
@@ -225,8 +226,7 @@ class PlannerTest {
         rig.grant(first, H3);
         rig.grant(rig.vm(H1, 1, APART), H3);
         assertThat(rig.run(1))
-                .containsExactly(
-                        new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, null, null)));
+                .containsExactly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, 0, null)));
     }
 
     @Test

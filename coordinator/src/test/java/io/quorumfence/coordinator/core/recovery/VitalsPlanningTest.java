@@ -43,7 +43,7 @@ class VitalsPlanningTest {
                         4_608,
                         List.of(),
                         List.of(),
-                        new RecoveryCalls.Survey(List.of(), List.of(), vitals, null, null, null, null)));
+                        new RecoveryCalls.Survey(List.of(), List.of(), vitals, null, null, null, null, null, null)));
     }
 
     private VmEntry vm(HostId host, String name, String... after) {

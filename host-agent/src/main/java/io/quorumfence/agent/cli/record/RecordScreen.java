@@ -131,7 +131,7 @@ record RecordScreen(CellPicture picture) {
         return table(rows);
     }
 
-    /** The class of a VM, as {@code qf vm list} names it too. */
+    /** The class of a VM, as {@code qf vms} names it too. */
     static String classOf(Exemption entry) {
         return entry.leaving() ? "leaving" : "ignore";
     }

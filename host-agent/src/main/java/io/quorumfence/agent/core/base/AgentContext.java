@@ -13,7 +13,6 @@ public final class AgentContext {
     private final StartupFacts facts;
     private final List<HostId> hosts;
     private long ids;
-    private boolean keepsEndedVms;
     private boolean isDisabled;
     private String hookTrouble = "";
     private BlocklistChecked blocklist = BlocklistChecked.NOTHING;
@@ -31,7 +30,6 @@ public final class AgentContext {
         timing = from.timing;
         hosts = from.hosts;
         ids = from.ids;
-        keepsEndedVms = from.keepsEndedVms;
         isDisabled = from.isDisabled;
         hookTrouble = from.hookTrouble;
         blocklist = from.blocklist;
@@ -110,15 +108,6 @@ public final class AgentContext {
     /** The guard's digest, or 0 unless the guard sees the disks of every start (rule 28). */
     public int guardDigest() {
         return asksForEachStart() ? blocklist.digest() : 0;
-    }
-
-    /** Whether this is the replay of a release before 0.6, which forgot no VM and lacked some other rules. */
-    public boolean keepsEndedVms() {
-        return keepsEndedVms;
-    }
-
-    public void keepEndedVms() {
-        keepsEndedVms = true;
     }
 
     /** A number that this process has not used before, to match a result with its command. */

@@ -174,7 +174,7 @@ final class DeviceTrust {
         long fromNs = off.sinceNs() + s.detector.suspectNs(host) + statusGapNs(host);
         if (signs.heard(host, off.life())
                 .filter(peer -> peer.lastSeenNs() > fromNs)
-                .filter(peer -> peer.echoedNs() > off.sinceNs() || s.context.keepsEndedVms())
+                .filter(peer -> peer.echoedNs() > off.sinceNs())
                 .isPresent()) {
             return true;
         }

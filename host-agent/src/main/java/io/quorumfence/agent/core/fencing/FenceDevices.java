@@ -76,8 +76,6 @@ final class FenceDevices {
     /** By host: what its devices lacked at the last check; empty when nothing. */
     private final Map<HostId, String> trouble = new TreeMap<>();
 
-    private boolean asksOnce;
-
     FenceDevices(FencingContext s, SuspectLeases leases) {
         this.s = s;
         this.leases = leases;
@@ -92,16 +90,6 @@ final class FenceDevices {
         checkedLives.putAll(from.checkedLives);
         triedLives.putAll(from.triedLives);
         trouble.putAll(from.trouble);
-        asksOnce = from.asksOnce;
-    }
-
-    /** Asks only once in a silence and doubts no answer, as earlier releases did. */
-    void askOnce() {
-        asksOnce = true;
-    }
-
-    boolean asksOnce() {
-        return asksOnce;
     }
 
     void checked(PowerChecked checked, long nowNs) {
@@ -119,9 +107,7 @@ final class FenceDevices {
 
     /** Takes the answer to any status query. */
     void answered(HostId host, Optional<Incarnation> life, PowerAnswer answer, long nowNs) {
-        if (!asksOnce || answer != PowerAnswer.UNKNOWN) {
-            trust.answered(host, life, answer, nowNs);
-        }
+        trust.answered(host, life, answer, nowNs);
         if (answer == PowerAnswer.ON) {
             forget(host);
         }
@@ -157,8 +143,7 @@ final class FenceDevices {
     /** Periodic checks are far apart, so a device need not wait for the next one to earn trust. */
     private void tryUnjudged(HostEntry entry, Out out) {
         HostId host = entry.host();
-        if (!asksOnce
-                && !trust.isJudged(host)
+        if (!trust.isJudged(host)
                 && checkedLives.containsKey(host)
                 && !entry.incarnation().equals(triedLives.put(host, entry.incarnation()))) {
             out.command(new LocalCommand.LookAtPower(host, s.nextId()));
@@ -183,7 +168,7 @@ final class FenceDevices {
         HostId host = entry.host();
         OffRow row = row(host, entry.incarnation()).orElse(null);
         Look last = silent.get(host);
-        if (asksOnce || row == null || last == null || !trust.isBelieved(host)) {
+        if (row == null || last == null || !trust.isBelieved(host)) {
             return false;
         }
         long gapNs = trust.statusGapNs(host);
@@ -246,7 +231,7 @@ final class FenceDevices {
         Optional<OffRow> before = row(host, look.life());
         long firstNs = before.map(OffRow::firstNs).orElse(nowNs);
         long spanNs = look.askedNs() - firstNs;
-        boolean awaitsHold = !asksOnce && spanNs < trust.settleNs() && leases.isOnHold(host, look.life(), nowNs);
+        boolean awaitsHold = spanNs < trust.settleNs() && leases.isOnHold(host, look.life(), nowNs);
         boolean isSettled = !awaitsHold && !trust.mayHaveRestarted(host);
         long askedNs = before.map(OffRow::askedNs).orElse(look.askedNs());
         return new OffRow(look.life(), askedNs, firstNs, nowNs, spanNs, isSettled, evidence);
@@ -272,7 +257,7 @@ final class FenceDevices {
 
     /** For an incarnation that was proven by power: from when it acknowledged no peer, if this host knows. */
     OptionalLong endedNs(HostId host, Incarnation life) {
-        return asksOnce || !reportsOff(host, life)
+        return !reportsOff(host, life)
                 ? OptionalLong.empty()
                 : OptionalLong.of(offSince(host, life).orElseThrow() + trust.statusGapNs(host));
     }

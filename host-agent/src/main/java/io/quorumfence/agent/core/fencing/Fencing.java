@@ -203,11 +203,6 @@ public final class Fencing implements FencingView {
         declarations.drop(declaration -> true, out);
     }
 
-    /** For the replay of an earlier release's journal. */
-    public void askDevicesOnce() {
-        known.devices.askOnce();
-    }
-
     // --- queries
 
     @Override
@@ -217,18 +212,14 @@ public final class Fencing implements FencingView {
 
     /** Whether this host may power another one off, or is about to. */
     public boolean isPowerFencing() {
-        return declarations.wantIntent() || holdsIntent();
+        return declarations.wantIntent() || mayBeSwitchingOff();
     }
 
     /**
      * Whether an off from this host may be under way. It sends none before it knows its intent to be recorded, and none
-     * after the end of its lease. The journals of earlier releases replay only if a wanted intent counts too.
+     * after the end of its lease.
      */
     public boolean mayBeSwitchingOff() {
-        return known.devices.asksOnce() ? isPowerFencing() : holdsIntent();
-    }
-
-    private boolean holdsIntent() {
         return s.record().isPresent() && intents.holdsAny(s.record().get());
     }
 

@@ -47,7 +47,7 @@ final class OffPeers {
         long lengthNs = s.lease.lengthNs();
         long pauseNs = lengthNs / QUERIES_PER_LEASE;
         boolean due = s.lease.endNs() - nowNs <= lengthNs - pauseNs && nowNs - askedNs >= pauseNs;
-        if (!due || !s.lease.lives(nowNs) || s.config.reaction().shadow() || devices.asksOnce()) {
+        if (!due || !s.lease.lives(nowNs) || s.config.reaction().shadow()) {
             return;
         }
         List<HostId> silent = s.peers.all().stream()

@@ -125,7 +125,7 @@ final class PowerMethod {
      */
     private boolean isLookDue(long nowNs) {
         long pauseNs = 2 * AGAIN_NS + (calls.isLooking() ? timeoutNs() : 0);
-        boolean waitsLong = nowNs - work.sinceNs > s.timing.selfNs() && !s.context.keepsEndedVms();
+        boolean waitsLong = nowNs - work.sinceNs > s.timing.selfNs();
         return (work.hasReached(FenceWork.Stage.PROMISING)
                         || waitsLong
                         || s.config.ladder().of(work.suspect).switchOn())

@@ -13,7 +13,7 @@ final class CephOnly {
 
     static BeatNotes notes(LeaseState s) {
         int digest = s.context.guardDigest();
-        return new BeatNotes(s.isTimed, digest, digest != 0 && obstacle(s).isEmpty());
+        return new BeatNotes(true, digest, digest != 0 && obstacle(s).isEmpty());
     }
 
     /** Why peers have to wait for this host's watchdog deadline. */

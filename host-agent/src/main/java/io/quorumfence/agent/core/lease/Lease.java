@@ -120,11 +120,6 @@ public final class Lease implements LeaseView {
         Resume.checkRecord(s);
     }
 
-    /** Numbers beats and rounds by counting, as earlier releases did. */
-    public void countSequence() {
-        s.isTimed = false;
-    }
-
     // --- renewal by network
 
     /** Moves the keeper's expiry and sends a round when one is due. */

@@ -40,9 +40,6 @@ final class LeaseState {
     /** Numbers beats and rounds together. */
     long sequence;
 
-    /** Whether the sequence follows the clock. It does not in the replay of an earlier release's journal. */
-    boolean isTimed = true;
-
     boolean leaseLossTold;
     /** The mark of the lease's way to its end that was told, in percent. */
     int leaseWarned;
@@ -84,7 +81,6 @@ final class LeaseState {
         twin.longLease = longLease.copy();
         twin.freeze = freeze.copy();
         twin.sequence = sequence;
-        twin.isTimed = isTimed;
         twin.standIn = standIn.copy();
         twin.leaseLossTold = leaseLossTold;
         twin.leaseWarned = leaseWarned;
@@ -98,7 +94,7 @@ final class LeaseState {
 
     /** Readers date a beat by how far its sequence is beyond that of a request (rule 2). */
     long nextSequence(long nowNs) {
-        sequence = isTimed ? Math.max(sequence + 1, nowNs) : sequence + 1;
+        sequence = Math.max(sequence + 1, nowNs);
         return sequence;
     }
 

@@ -19,7 +19,8 @@ final class Resume {
         }
         s.renewals.floorNs = s.facts.processStartNs();
         if (s.facts.endPromised() || s.idle.binds()) {
-            // An agent of an earlier release triples its lease for a restart. What is left of it is cut to the ordinary
+            // The last process may have had a longer lease, by another profile. What is left of it is cut to the
+            // present
             // length here: the shorter term reaches the keeper before anybody hears of it (rule 4).
             s.renewals.floorNs = Math.min(s.renewals.floorNs, s.facts.leaseEndNs() - s.selfNs());
         }

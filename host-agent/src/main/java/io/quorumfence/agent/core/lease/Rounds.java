@@ -51,17 +51,19 @@ final class Rounds {
         Terms terms = PublishedTerms.at(s, nowNs);
         for (PeerView peer : s.peers.all()) {
             out.command(new PeerCommand.SendAckRequest(new AckRequest(
-                            s.self(),
-                            peer.host(),
-                            s.local.requireLife(),
-                            phase,
-                            sequence,
-                            peer.nonce(),
-                            s.replica.shownVersion(),
-                            membership,
-                            s.replica.storedEpoch(),
-                            terms)
-                    .takingMessages()));
+                    s.self(),
+                    peer.host(),
+                    s.local.requireLife(),
+                    phase,
+                    sequence,
+                    peer.nonce(),
+                    s.replica.shownVersion(),
+                    membership,
+                    s.replica.storedEpoch(),
+                    terms,
+                    false,
+                    false,
+                    false)));
         }
         return sequence;
     }

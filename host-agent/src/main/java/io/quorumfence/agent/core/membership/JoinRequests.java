@@ -79,9 +79,9 @@ final class JoinRequests {
                 .map(entry -> entry.incarnation().counter())
                 .orElse(0L);
         for (PeerView peer : peers.all()) {
-            // After a blackout no peer has been heard. An agent up to 0.4 drops the datagram.
+            // After a blackout no peer has been heard.
             AckRequest last = peer.request();
-            if (last == null || (last.takesMessages() && !last.standIn())) {
+            if (last == null || !last.standIn()) {
                 out.command(new PeerCommand.SendMessage(
                         new JoinRequest(context.self(), peer.host(), life, replaces, record.membership())));
             }

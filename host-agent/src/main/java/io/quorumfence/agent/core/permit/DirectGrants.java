@@ -47,8 +47,7 @@ final class DirectGrants {
     }
 
     boolean needsArming() {
-        return isWaiting()
-                && (agent.context.keepsEndedVms() || waits.values().stream().anyMatch(wait -> isDirect(wait.asked())));
+        return waits.values().stream().anyMatch(wait -> isDirect(wait.asked()));
     }
 
     void asked(GrantAsked asked, long nowNs, Out out) {
@@ -81,7 +80,7 @@ final class DirectGrants {
         if (nowNs - wait.sinceNs() <= LIST_NS && rules.awaitsList(asked, nowNs)) {
             return;
         }
-        if (!isDirect(asked) && !agent.context.keepsEndedVms()) {
+        if (!isDirect(asked)) {
             waits.remove(asked.reply());
             rules.asked(asked, nowNs, out);
         } else if (!rules.passes(asked, nowNs, out)) {

@@ -66,9 +66,7 @@ final class GrantRules {
 
     /** Whether the grant would be refused for this host's incomplete list, of which the next may be complete. */
     boolean awaitsList(GrantAsked asked, long nowNs) {
-        return !agent.context.keepsEndedVms()
-                && !isOwnListComplete()
-                && refuse(asked, nowNs).equals(Optional.of(unlisted()));
+        return !isOwnListComplete() && refuse(asked, nowNs).equals(Optional.of(unlisted()));
     }
 
     private Optional<Refusal> refuse(GrantAsked asked, long nowNs) {
@@ -209,9 +207,7 @@ final class GrantRules {
 
     /** A grant judges this host by the list in its beats, as any other host does (rule 13). */
     private boolean isOwnListComplete() {
-        return agent.context.keepsEndedVms()
-                ? agent.inventory.isComplete()
-                : agent.inventory.published().complete();
+        return agent.inventory.published().complete();
     }
 
     private Optional<Refusal> heldHere(VmId vm) {

@@ -277,7 +277,7 @@ public final class Permits implements PermitsView {
         ends.listed(listed, redemptions::isRedeemedAgain, nowNs, out);
         permits.prune();
         // Without a storage majority, the barriers tell this host that it has something to report (rule 20).
-        if (!agent.context.keepsEndedVms() && agent.replica.isRead() && agent.disks.hasStorageMajority(nowNs)) {
+        if (agent.replica.isRead() && agent.disks.hasStorageMajority(nowNs)) {
             forgetEnded(out);
         }
     }

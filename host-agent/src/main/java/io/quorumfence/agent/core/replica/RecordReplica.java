@@ -75,7 +75,6 @@ public final class RecordReplica implements RecordClient {
 
     private Capacity capacity = Capacity.UNKNOWN;
     private boolean recordRead;
-    private boolean readsFirst;
 
     private long appliedVersion;
     /** The newest of them that is surely on tmpfs. */
@@ -129,7 +128,6 @@ public final class RecordReplica implements RecordClient {
         twin.pending.putAll(pending);
         twin.capacity = capacity;
         twin.recordRead = recordRead;
-        twin.readsFirst = readsFirst;
         twin.appliedVersion = appliedVersion;
         twin.storedVersion = storedVersion;
         twin.storedEpoch = storedEpoch;
@@ -351,17 +349,12 @@ public final class RecordReplica implements RecordClient {
         register.includeJoins(requests);
     }
 
-    /** Makes every change of the record begin with a read. */
-    public void alwaysReadFirst() {
-        readsFirst = true;
-    }
-
     public void tick(long nowNs) {
         boolean beats = false;
         for (Lane lane : lanes.all()) {
             beats |= lane.serves(timing.suspectNs(), nowNs);
         }
-        register.mayWriteFirst(beats && !readsFirst);
+        register.mayWriteFirst(beats);
         register.tick(nowNs);
     }
 

@@ -43,7 +43,7 @@ public final class Acknowledging {
         if (kind == Ack.Kind.ACKNOWLEDGED || kind == Ack.Kind.FROZEN) {
             peers.acknowledged(request, nowNs);
         }
-        if (kind == Ack.Kind.ACKNOWLEDGED && request.standIn() && request.takesMessages()) {
+        if (kind == Ack.Kind.ACKNOWLEDGED && request.standIn()) {
             tellCount(request, replica.known().orElseThrow(), out);
         }
         out.command(new PeerCommand.SendAck(

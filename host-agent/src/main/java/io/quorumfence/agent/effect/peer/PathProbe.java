@@ -19,7 +19,6 @@ import java.util.concurrent.TimeoutException;
  * pass a wrong MTU. The test uses TCP, as feeds and migrations do. Internal; any thread but an event loop.
  */
 public final class PathProbe {
-    /** An older agent answers 404 once it has the request, which tests one direction. */
     public static final String ECHO = "/v1/peer/echo";
 
     /** Longer than a jumbo frame. */

@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Catalog entries with their definitions, as agents store and exchange them.
  *
- * @param sync null from an older agent
  * @param origins null if there are none
- * @param stored null if there are none, and from an older agent
+ * @param stored null if there are none
  */
 public record Bundle(
         List<Vm> vms,

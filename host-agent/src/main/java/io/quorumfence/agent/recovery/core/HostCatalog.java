@@ -63,9 +63,6 @@ public final class HostCatalog {
     /** The VMs that this process has changed while it lacked earlier changes of this host. */
     private final Set<VmId> changedSinceLoss = new HashSet<>();
 
-    /** The peers whose latest feed had no lives. Only a tombstone tells them of a deletion. */
-    private final Set<HostId> needTombstones = new HashSet<>();
-
     /** This host's starts from unchanged copies, until every peer has them. Beats treat them as reruns. */
     private final Set<Change> plainStarts = new HashSet<>();
 
@@ -136,9 +133,7 @@ public final class HostCatalog {
 
     /** @param isDefinedHere without its tombstone, such a definition would pass for a new VM */
     public void forgetDeleted(Predicate<VmId> isDefinedHere, long nowNs) {
-        if (nowNs >= forgetNs
-                && needTombstones.isEmpty()
-                && peers.stream().allMatch(catalog.tombstones()::writesLives)) {
+        if (nowNs >= forgetNs && peers.stream().allMatch(catalog.tombstones()::writesLives)) {
             forgetNs = nowNs + FORGET_NS;
             catalog.tombstones().forget(tombstones, isDefinedHere);
             confirmations.retain(catalog::knows);
@@ -168,7 +163,7 @@ public final class HostCatalog {
     /** Takes what needs no definition from a peer's feed. Returns the VMs to fetch before {@link #fetched}. */
     public List<VmId> fed(HostId peer, Catalog.Changes changes) {
         confirmations.note(peer, changes);
-        noteRelease(peer, changes.sync());
+        catalog.tombstones().noteWritesLives(peer);
         Set<VmId> over = catalog.tombstones().admit(changes, false);
         // A restored host that had the stop of its own VM without its copy would publish its old definition as that.
         changes.vms().stream()
@@ -188,15 +183,6 @@ public final class HostCatalog {
                 .filter(vm -> !over.contains(vm))
                 .distinct()
                 .toList();
-    }
-
-    private void noteRelease(HostId peer, @Nullable Sync sync) {
-        if (sync == null || sync.lives() == null) {
-            needTombstones.add(peer);
-        } else {
-            needTombstones.remove(peer);
-            catalog.tombstones().noteWritesLives(peer);
-        }
     }
 
     void fetched(HostId peer, Catalog.Changes changes) {
@@ -318,10 +304,9 @@ public final class HostCatalog {
         return versions.map(Machine::stored).toList();
     }
 
-    /** Whether every peer has all of this host's changes, or is too old to say so. */
+    /** Whether every peer has all of this host's changes. */
     public boolean isPublished() {
-        return confirmed() >= Math.max(ownStamp, catalog.reached(self))
-                || peers.stream().anyMatch(confirmations::isOlder);
+        return confirmed() >= Math.max(ownStamp, catalog.reached(self));
     }
 
     /** The stamp up to which every peer has said that it has this host's changes. */
@@ -332,12 +317,9 @@ public final class HostCatalog {
                 .orElse(0);
     }
 
-    /** What this host's beats shall say. An older agent would take the marks for VMs. */
+    /** What this host's beats shall say.  */
     public BeatMarks marks() {
         long confirmed = confirmed();
-        if (peers.stream().anyMatch(confirmations::isOlder)) {
-            return BeatMarks.NONE;
-        }
         // The next beat replaces the one that has told this host of its loss.
         long lost = hasLostChanges() ? catalog.omitted(self) : 0;
         // No beat names a forgotten change, so a host that lacks one must take itself for behind.
@@ -396,10 +378,6 @@ public final class HostCatalog {
         return catalog.latestChange(vm)
                 .filter(change -> confirmations.has(peer, change))
                 .isPresent();
-    }
-
-    boolean isOlder(HostId peer) {
-        return confirmations.isOlder(peer);
     }
 
     void recordIsAt(long version) {
@@ -511,7 +489,7 @@ public final class HostCatalog {
         keepLife(next);
     }
 
-    /** Writes down the life that stood in for an older agent's, and the disks that the change leaves. */
+    /** Writes down the life of an entry that was stored without one, and the disks that the change leaves. */
     private void keepLife(VmEntry next) {
         List<String> left = new ArrayList<>(
                 catalog.described(next.vm()).flatMap(HostCatalog::disks).orElse(List.of()));

@@ -13,7 +13,7 @@ public final class HostShutdown {
     /** Without a poll for this long, no coordinator runs. */
     private static final long UNPOLLED_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** An older coordinator neither orders a migration nor says that none will follow. */
+    /** How long it waits for a coordinator that neither orders a migration nor says that none will follow. */
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final HostCatalog catalog;

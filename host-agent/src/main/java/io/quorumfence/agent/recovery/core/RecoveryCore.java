@@ -464,6 +464,8 @@ public final class RecoveryCore {
                 hookEnforces,
                 List.of(),
                 shutdown.polled(nowNs),
-                mover.report(nowNs));
+                mover.report(nowNs),
+                null,
+                null);
     }
 }

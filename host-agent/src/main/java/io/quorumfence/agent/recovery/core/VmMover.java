@@ -115,9 +115,7 @@ public final class VmMover {
                 .map(Bundle.Vm::definition)
                 .map(Definition::extrasOrNone)
                 .orElse(Definition.Extras.NONE);
-        return !extras.inTransit()
-                || catalog.isConfirmed(order.vm(), order.destination())
-                || (!extras.hasHistory() && catalog.isOlder(order.destination()));
+        return !extras.inTransit() || catalog.isConfirmed(order.vm(), order.destination());
     }
 
     /**

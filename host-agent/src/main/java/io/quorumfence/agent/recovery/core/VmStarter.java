@@ -145,7 +145,7 @@ public final class VmStarter {
         }
         return catalog.find(vm)
                 .filter(known -> known.entry().run() == order.run()
-                        && known.entry().edit() >= Objects.requireNonNullElse(order.edit(), 0L)
+                        && known.entry().edit() >= order.edit()
                         && known.entry().state() != VmEntry.State.STOPPED)
                 .flatMap(known ->
                         Optional.ofNullable(known.definition()).map(definition -> new Job(known.entry(), definition)));
@@ -239,7 +239,7 @@ public final class VmStarter {
                             refusal.get().code() + ": " + refusal.get().detail(),
                             nowNs);
         }
-        // News may have come meanwhile, and a coordinator may be of an older release.
+        // News may have come meanwhile.
         inquiries.lapse(nowNs);
         if (!isCurrent(order) || (job.copy == null && stored.hasUnpublishedEdit(job.entry))) {
             return end(order, "it has changed since the order to start it", nowNs);
@@ -320,7 +320,7 @@ public final class VmStarter {
 
     private boolean isCurrent(Start order) {
         Job job = job(order);
-        return jobFor(new Start(order.vm(), order.run(), order.permit(), null, order.source()))
+        return jobFor(new Start(order.vm(), order.run(), order.permit(), 0, order.source()))
                 .filter(now -> job.definition.equals(now.definition)
                         && Objects.equals(job.entry.machine(), now.entry.machine()))
                 .isPresent();

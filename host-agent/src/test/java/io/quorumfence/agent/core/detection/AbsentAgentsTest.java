@@ -47,7 +47,8 @@ class AbsentAgentsTest {
                 List.of(),
                 1);
         Terms terms = new Terms(SelfFenceAction.REBOOT, 10, 0, 2, WatchdogKind.DEVICE, true, 4, 2);
-        AckRequest heard = new AckRequest(HOSTS.get(0), HOSTS.get(1), LIFE, HostPhase.JOINED, 1, 0, 9, 1, epoch, terms);
+        AckRequest heard = new AckRequest(
+                HOSTS.get(0), HOSTS.get(1), LIFE, HostPhase.JOINED, 1, 0, 9, 1, epoch, terms, false, false, false);
 
         String text = AbsentAgents.alert(heard, record, List.of(heard)).text();
 

@@ -149,7 +149,8 @@ class StandInPortTest {
         stallOn(address);
         AckRequest round = awaitRound(any -> true);
         long askedNs = CLOCK.nowNs();
-        send(codec.encode(new AckRequest(PEER, SELF, LIFE, HostPhase.JOINED, 5, 0, 0, 1, 1, TERMS)));
+        send(codec.encode(
+                new AckRequest(PEER, SELF, LIFE, HostPhase.JOINED, 5, 0, 0, 1, 1, TERMS, false, false, false)));
 
         assertThat(await(DatagramCodec.Answer.class, any -> true).ack().kind()).isEqualTo(Ack.Kind.ACKNOWLEDGED);
         StandInSpoke notes = port.notes().orElseThrow();
@@ -233,7 +234,19 @@ class StandInPortTest {
         send(
                 own,
                 codec.encode(new AckRequest(
-                        THIRD, SELF, new Incarnation(5, LIFE.bootId()), HostPhase.JOINED, 5, 0, 0, 1, 1, TERMS)));
+                        THIRD,
+                        SELF,
+                        new Incarnation(5, LIFE.bootId()),
+                        HostPhase.JOINED,
+                        5,
+                        0,
+                        0,
+                        1,
+                        1,
+                        TERMS,
+                        false,
+                        false,
+                        false)));
         assertThat(await(DatagramCodec.Answer.class, any -> true).ack())
                 .matches(ack -> ack.kind() == Ack.Kind.FENCED && ack.token() == 9);
     }

@@ -28,7 +28,10 @@ record TextCodec(String cell, String word) implements DatagramCodec {
                 3,
                 1,
                 0,
-                TERMS);
+                TERMS,
+                false,
+                false,
+                false);
     }
 
     static Ack ack(String from, String to, long sequence) {

@@ -314,8 +314,7 @@ class StoppedVmsTest {
         var inquiry = new InventoryCalls.Inquiry("i", VM, null);
         first.core.inquiries().ask(inquiry, first.nowNs);
         long version = first.catalog.latestCopies(VM).get(0).version();
-        var order =
-                new RecoveryCalls.Start(VM, 0, 1, null, new InventoryCalls.Source("i", H1, version, version, false));
+        var order = new RecoveryCalls.Start(VM, 0, 1, 0, new InventoryCalls.Source("i", H1, version, version, false));
 
         first.nowNs += InventoryCalls.INQUIRY_NS + 1;
         first.scan();
@@ -337,7 +336,7 @@ class StoppedVmsTest {
         long version = first.catalog.latestCopies(VM).get(0).version();
         for (boolean force : List.of(false, true)) {
             var order = new RecoveryCalls.Start(
-                    VM, 0, force ? 2 : 1, null, new InventoryCalls.Source("i", H1, version, version, force));
+                    VM, 0, force ? 2 : 1, 0, new InventoryCalls.Source("i", H1, version, version, force));
             first.core.starter().order(order, CELL);
             assertThat(first.core
                             .starter()

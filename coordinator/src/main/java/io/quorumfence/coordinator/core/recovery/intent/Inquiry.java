@@ -3,7 +3,6 @@ package io.quorumfence.coordinator.core.recovery.intent;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.StoredDoubt;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
@@ -56,7 +55,7 @@ final class Inquiry {
     }
 
     private static Stream<HostId> asked(Pass pass) {
-        return pass.reports.keySet().stream().filter(host -> pass.supports(host, Capability.INVENTORY));
+        return pass.reports.keySet().stream();
     }
 
     /** Whether the catalog shows what owners did before the command, or the hosts have had their time. */
@@ -69,7 +68,7 @@ final class Inquiry {
         Optional<StoredVm.Copy> copy = copy(pass.catalog);
         // Its own host may have an edit to publish.
         boolean awaitsOwnHost = copy.map(StoredVm.Copy::host)
-                .filter(host -> pass.supports(host, Capability.INVENTORY) && !answers.containsKey(host))
+                .filter(host -> pass.reports.containsKey(host) && !answers.containsKey(host))
                 .isPresent();
         return pass.nowNs - request.heardNs >= (awaitsOwnHost ? OWN_HOST_NS : Request.SETTLE_NS)
                 || asked(pass)
@@ -129,9 +128,6 @@ final class Inquiry {
 
     /** Completes "the host ..." if its report says nothing about this copy. */
     Optional<String> unprepared(Pass pass, HostId host, StoredVm.Copy copy) {
-        if (!pass.supports(host, Capability.INVENTORY)) {
-            return Optional.of("has an older agent, which takes no stopped VM");
-        }
         InventoryCalls.Answer answer = answers.get(host);
         return answer != null && answer.revisions().contains(copy.revision())
                 ? Optional.empty()

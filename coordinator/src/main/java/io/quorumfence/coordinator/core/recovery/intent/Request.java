@@ -3,7 +3,6 @@ package io.quorumfence.coordinator.core.recovery.intent;
 import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
@@ -244,7 +243,7 @@ public final class Request {
     }
 
     /**
-     * A host that may still start the VM without knowing this version of the intent. For an older or a silent agent,
+     * A host that may still start the VM without knowing this version of the intent. For a silent agent,
      * the record's permits have to tell.
      *
      * @param awaitsSilent whether a silent host counts even without a permit, until it is fenced
@@ -252,12 +251,12 @@ public final class Request {
     Optional<HostId> mayStart(Pass pass, boolean awaitsSilent) {
         return livingHosts(pass)
                 .filter(host -> !replicas.hasConfirmed(host, intent))
-                .filter(host ->
-                        (pass.reports.containsKey(host) ? pass.supports(host, Capability.INTENTS) : awaitsSilent)
-                                || !hasTakenEffect(pass.nowNs)
-                                || pass.facts.permits().stream()
-                                        .anyMatch(permit -> permit.vm().equals(vm)
-                                                && permit.destination().equals(host)))
+                .filter(host -> pass.reports.containsKey(host)
+                        || awaitsSilent
+                        || !hasTakenEffect(pass.nowNs)
+                        || pass.facts.permits().stream()
+                                .anyMatch(permit -> permit.vm().equals(vm)
+                                        && permit.destination().equals(host)))
                 .findFirst();
     }
 

@@ -10,9 +10,7 @@ import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.coordinator.core.recovery.maintenance.Aborts;
 import io.quorumfence.coordinator.core.recovery.maintenance.RequestedMove;
 import io.quorumfence.coordinator.core.recovery.maintenance.Returns;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
@@ -67,11 +65,6 @@ final class RequestedMigration implements Pursuit {
         HostId destination = plan.get(0).destination();
         if (destination == null) {
             request.withdraw(plan.get(0).detail(), pass.nowNs);
-        } else if (pass.reports.keySet().stream().noneMatch(host -> pass.supports(host, Capability.VM_ORIGINS))) {
-            request.withdraw(
-                    ApiRefusal.NO_AGENTS.code(),
-                    "it needs an agent of this release, and none answers; upgrade one",
-                    pass.nowNs);
         } else {
             request.accept(
                     new Wish(request.asked.goal(), destination, entry.at().host(), false),
@@ -85,7 +78,7 @@ final class RequestedMigration implements Pursuit {
         }
     }
 
-    /** An older {@code qf} looks for the assignment as soon as it has its answer. */
+    /** A caller may look for the assignment as soon as it has its answer. */
     @Override
     public boolean hasBegun() {
         return assignment.isEmpty();
@@ -124,7 +117,7 @@ final class RequestedMigration implements Pursuit {
                 || due.stream()
                         .anyMatch(entry -> pass.catalog.isStopped(entry.vm())
                                 || !pass.catalog.origin(entry).from().equals(entry.at()))) {
-            // An older source reports the end of a migration before the destination reports the VM.
+            // A source may report the end of a migration before the destination reports the VM.
             request.block("it was stopped or moved elsewhere meanwhile", pass.nowNs);
             return;
         }

@@ -9,7 +9,6 @@ import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Restarts;
 import io.quorumfence.coordinator.core.recovery.placement.Demand;
 import io.quorumfence.coordinator.core.recovery.placement.Placer;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
@@ -116,7 +115,7 @@ final class RequestedStart implements Pursuit {
     private boolean hasConfirmed(Pass pass, HostId host) {
         return (request.isDraft() || request.hasTakenEffect(pass.nowNs))
                 && pass.reports.containsKey(host)
-                && (inquiry.answers.containsKey(host) || !pass.supports(host, Capability.INVENTORY));
+                && inquiry.answers.containsKey(host);
     }
 
     private Optional<HostId> runsOn(Pass pass) {
@@ -333,7 +332,7 @@ final class RequestedStart implements Pursuit {
     /** The checksum of a large backing file takes a while. */
     private boolean isBeingChecked(Pass pass) {
         return pass.placer.available().stream()
-                .filter(host -> request.asked.allows(host) && pass.supports(host, Capability.INVENTORY))
+                .filter(host -> request.asked.allows(host) && pass.reports.containsKey(host))
                 .anyMatch(host ->
                         copy.filter(one -> !inquiry.hasChecked(pass, host, one)).isPresent());
     }

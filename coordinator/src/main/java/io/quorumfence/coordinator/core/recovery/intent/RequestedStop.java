@@ -4,7 +4,6 @@ import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
@@ -63,9 +62,6 @@ final class RequestedStop implements Pursuit {
         }
         if (!pass.reports.containsKey(host)) {
             return Optional.of("the agent of " + host + " does not answer; use virsh there");
-        }
-        if (!pass.supports(host, Capability.STOPS)) {
-            return Optional.of("the agent of " + host + " is too old for this; upgrade it, or use virsh there");
         }
         return Optional.of("it is migrating; wait for that, or abort it with virsh domjobabort")
                 .filter(any -> pass.isMigrating(entry) && request.asked.goal() == Goal.SHUT_DOWN);

@@ -13,14 +13,17 @@ import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The one place that decides whether a VM's catalog entry may be too old to start it from. */
 public final class Holds {
     private final Catalog catalog;
     private final Map<HostId, HostFindings> reports;
     private final Confirmations confirmations;
+    private final Set<HostId> tooOld;
 
-    public Holds(Catalog catalog, Map<HostId, HostFindings> reports, Confirmations confirmations) {
+    public Holds(Catalog catalog, Map<HostId, HostFindings> reports, Confirmations confirmations, Set<HostId> tooOld) {
+        this.tooOld = tooOld;
         this.catalog = catalog;
         this.reports = reports;
         this.confirmations = confirmations;
@@ -30,9 +33,21 @@ public final class Holds {
         // The hold in an entry that no agent has would never be lifted.
         Optional<Machine.Hold> known = catalog.hold(entry);
         return known.filter(hold -> hold.code().equals(Machine.Hold.BEHIND))
+                .or(() -> unheard(entry))
                 .or(() -> unshared(entry))
                 .or(() -> omittedForAgents(entry).map(Machine.Hold::missedFrom))
                 .or(() -> known);
+    }
+
+    /** Nobody takes the changes of an agent that is too old. An operator's force is a change by another host. */
+    private Optional<Machine.Hold> unheard(VmEntry entry) {
+        HostId host = entry.at().host();
+        return tooOld.contains(host)
+                        && catalog.latestChange(entry.vm()).stream()
+                                .allMatch(change -> change.by().equals(host))
+                ? Optional.of(new Machine.Hold(
+                        Machine.Hold.BEHIND, "the agent of " + host + " is too old to tell the cell of changes"))
+                : Optional.empty();
     }
 
     /** A coordinator gets no definitions, so an entry that only it has heard of starts nowhere. */
@@ -40,9 +55,7 @@ public final class Holds {
         return catalog.latestChange(entry.vm())
                 .filter(change -> reports.containsKey(change.by())
                         ? confirmations.isLost(change)
-                        : reports.entrySet().stream()
-                                .noneMatch(
-                                        host -> host.getValue().isOlder() || confirmations.has(host.getKey(), change)))
+                        : reports.keySet().stream().noneMatch(host -> confirmations.has(host, change)))
                 .map(change -> new Machine.Hold(
                         Machine.Hold.BEHIND, change.by() + " made a change that has not reached the other hosts"));
     }
@@ -53,9 +66,8 @@ public final class Holds {
     }
 
     private long reachedByAgents(HostId author) {
-        return reports.entrySet().stream()
-                .mapToLong(host ->
-                        host.getValue().isOlder() ? Long.MAX_VALUE : confirmations.reached(host.getKey(), author))
+        return reports.keySet().stream()
+                .mapToLong(host -> confirmations.reached(host, author))
                 .max()
                 .orElse(Long.MAX_VALUE);
     }

@@ -107,7 +107,7 @@ final class Launches {
             dropped.accept(permit);
             repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
         } else if (down.isPresent() && mayStart(pass, down.get(), permit)) {
-            Long edit = pass.isOlder(destination) ? null : neededEdit(pass, down.get());
+            long edit = neededEdit(pass, down.get());
             InventoryCalls.Source source = Optional.ofNullable(pass.requested.get(permit.vm()))
                     .flatMap(Decision.Start::source)
                     .orElse(null);

@@ -10,7 +10,6 @@ import io.quorumfence.coordinator.core.recovery.placement.MigrationTimes;
 import io.quorumfence.coordinator.core.recovery.placement.PlacementRule;
 import io.quorumfence.coordinator.core.recovery.placement.Placer;
 import io.quorumfence.coordinator.core.recovery.placement.RecentEvents;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
@@ -85,10 +84,11 @@ public final class Pass {
             CellFacts facts,
             Map<HostId, HostFindings> reports,
             Confirmations confirmations,
+            Set<HostId> tooOld,
             RecentEvents recent,
             long nowNs) {
         this.confirmations = confirmations;
-        holds = new Holds(catalog, reports, confirmations);
+        holds = new Holds(catalog, reports, confirmations, tooOld);
         this.settings = settings;
         this.catalog = catalog;
         this.facts = facts;
@@ -191,25 +191,9 @@ public final class Pass {
         return asked(entry).filter(guest -> !guest.restarts()).isPresent() && runs(entry);
     }
 
-    boolean isOlder(HostId host) {
-        return reports.containsKey(host) && !supports(host, Capability.MACHINE_CHECKS);
-    }
-
-    /** False for a host whose agent is silent. */
-    public boolean supports(HostId host, Capability capability) {
-        return reports.containsKey(host) && reports.get(host).supports(capability);
-    }
-
-    boolean takesDirect(HostId host) {
-        return Optional.ofNullable(reports.get(host))
-                .filter(HostFindings::takesDirect)
-                .isPresent();
-    }
-
     /** A host reports no flaw in a part that it has not heard of, and only a start is checked again. */
     public boolean knows(HostId host, VmEntry entry) {
-        return isOlder(host)
-                || entry.machine() == null
+        return entry.machine() == null
                 || catalog.latestChange(entry.vm())
                         .filter(change -> !confirmations.has(host, change))
                         .isEmpty();

@@ -292,8 +292,7 @@ public final class Restarts {
                 cell,
                 pass.catalog.policy(entry).priorityOrDefault());
         if (attempt.request == null || !attempt.request.question().equals(question)) {
-            String suffix = pass.takesDirect(destination) ? RecoveryCalls.DIRECT_SUFFIX : "";
-            attempt.request = new RecoveryCommand.AskGate(prefix + ++requests + suffix, question);
+            attempt.request = new RecoveryCommand.AskGate(prefix + ++requests + RecoveryCalls.DIRECT_SUFFIX, question);
         }
         attempt.isPending = true;
         pass.commands.add(attempt.request);

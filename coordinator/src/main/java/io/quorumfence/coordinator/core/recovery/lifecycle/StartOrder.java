@@ -106,7 +106,7 @@ public final class StartOrder {
                 : restarts || !pass.facts.isDown(entry);
     }
 
-    /** An older agent reports no readiness, so this coordinator measures the delay for it. */
+    /** While the agent is silent, this coordinator measures the delay for it. */
     private boolean isReady(Pass pass, VmEntry entry) {
         Seen seen = running.get(entry.vm());
         HostVitals vitals = pass.placer.vitals(entry.at().host());

@@ -7,7 +7,6 @@ import io.quorumfence.coordinator.core.recovery.lifecycle.Decision;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.coordinator.core.recovery.placement.Demand;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
@@ -137,8 +136,8 @@ public final class MaintenanceStops {
         if (pass.facts.ignored().contains(entry.vm())) {
             return Optional.of("nothing would start it again while its class is ignore");
         }
-        if (!pass.supports(entry.at().host(), Capability.STOPS)) {
-            return Optional.of("the agent of " + entry.at().host() + " is silent, or too old to shut it down");
+        if (!pass.reports.containsKey(entry.at().host())) {
+            return Optional.of("the agent of " + entry.at().host() + " is silent");
         }
         return Optional.ofNullable(entry.machine())
                 .map(Machine::hold)

@@ -8,7 +8,6 @@ import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
 import io.quorumfence.coordinator.core.recovery.lifecycle.Pass;
 import io.quorumfence.coordinator.core.recovery.placement.MigrationTimes;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
@@ -144,9 +143,7 @@ public final class Migrations {
                 pass.settings.migrationTransport(),
                 pass.settings.migrationPlane(),
                 isUnsafe,
-                pass.supports(source, Capability.SUPERVISED_MIGRATION)
-                        ? new Migrate.Limits(pass.settings.moves().maxPause().toMillis(), need.stallMs)
-                        : null);
+                new Migrate.Limits(pass.settings.moves().maxPause().toMillis(), need.stallMs));
         sent.put(entry.vm(), new Sent(order, pass.nowNs));
         pass.commands.add(new RecoveryCommand.MigrateVm(source, order));
         underWay(pass, entry, destination);

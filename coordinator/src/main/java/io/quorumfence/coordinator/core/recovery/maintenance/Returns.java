@@ -73,7 +73,7 @@ public final class Returns {
                 .forEach(host -> arriving.merge(host, 1, Integer::sum));
         List<VmEntry> away = pass.catalog.origins().stream()
                 .flatMap(origin -> pass.catalog.vm(origin.vm()).stream())
-                // An older source reports the end of a migration before the destination reports the VM.
+                // A source may report the end of a migration before the destination reports the VM.
                 .filter(entry -> entry.state() != VmEntry.State.STOPPED || migrations.hasJustMoved(entry.vm()))
                 .filter(entry -> !homes(pass, entry).isEmpty())
                 .toList();

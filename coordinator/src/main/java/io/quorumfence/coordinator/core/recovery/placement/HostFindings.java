@@ -1,6 +1,5 @@
 package io.quorumfence.coordinator.core.recovery.placement;
 
-import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
@@ -25,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** One host's report, ready to be compared with a VM's parts. Where either side is of an older release, names count. */
+/** One host's report, ready to be compared with a VM's parts.  For an entry without a machine, names count. */
 public final class HostFindings {
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MEMORY_STEPS = 64;
@@ -43,7 +42,6 @@ public final class HostFindings {
     private final RecoveryCalls.Cursor cursor;
     private final long heardNs;
     private final Map<HostId, Long> stuckAt;
-    private final Set<Capability> supported;
     private final Set<String> missing;
     private final Map<String, RecoveryCalls.Finding> flaws = new HashMap<>();
     private final Map<VmId, String> obstacles = new HashMap<>();
@@ -63,17 +61,13 @@ public final class HostFindings {
         this.heardNs = heardNs;
         cursor = report.feed().next();
         capacity = report.capacity();
-        supported = report.supported();
         Optional.ofNullable(report.stops())
                 .ifPresent(stops -> stops.guests().forEach(guest -> stopping.put(guest.vm(), guest)));
-        vitals = new HostVitals(
-                capacity.survey() == null ? null : capacity.survey().vitals());
+        vitals = new HostVitals(capacity.survey().vitals());
         failingJob.ifPresent(vitals::avoid);
         missing = Set.copyOf(capacity.missing());
-        Optional.ofNullable(capacity.survey())
-                .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found)));
-        Optional.ofNullable(capacity.survey())
-                .map(RecoveryCalls.Survey::obstacles)
+        capacity.survey().findings().forEach(found -> flaws.put(found.part(), found));
+        Optional.ofNullable(capacity.survey().obstacles())
                 .ifPresent(all -> all.forEach(found -> obstacles.put(found.vm(), found.why())));
         flaws.keySet().forEach(key -> flawedNeeds.add(Part.needOf(key)));
     }
@@ -87,7 +81,6 @@ public final class HostFindings {
         return List.of(
                 host,
                 cursor,
-                supported,
                 stopping,
                 failingJob,
                 stuckAt,
@@ -96,8 +89,7 @@ public final class HostFindings {
                 capacity.availableMiB() * MEMORY_STEPS / Math.max(1, capacity.totalMiB()),
                 capacity.missing(),
                 capacity.migrations(),
-                Optional.ofNullable(capacity.survey())
-                        .map(survey -> survey.with(MigrationReport.EMPTY).with(new HostUsage(0, 0, List.of()))));
+                capacity.survey().with(MigrationReport.EMPTY).with(new HostUsage(0, 0, List.of())));
     }
 
     public boolean isCalm() {
@@ -106,21 +98,8 @@ public final class HostFindings {
                 && shutdown().isEmpty();
     }
 
-    public boolean takesDirect() {
-        return capacity.survey() != null
-                && Boolean.TRUE.equals(capacity.survey().direct());
-    }
-
     public Optional<RecoveryCalls.Shutdown> shutdown() {
-        return Optional.ofNullable(capacity.survey()).map(RecoveryCalls.Survey::shutdown);
-    }
-
-    public boolean supports(Capability capability) {
-        return supported.contains(capability);
-    }
-
-    public boolean isOlder() {
-        return !supports(Capability.MACHINE_CHECKS);
+        return Optional.ofNullable(capacity.survey().shutdown());
     }
 
     /**
@@ -129,15 +108,10 @@ public final class HostFindings {
      * @param isNamed the VM's policy names this host
      */
     public Optional<String> objection(VmEntry entry, Kind move, boolean isNamed) {
-        return uncheckedReplica(entry)
-                .or(() -> unmetNeed(entry, move, isNamed))
-                .or(() -> cpuDoubt(entry, move).filter(why -> !why.isEmpty()));
+        return unmetNeed(entry, move, isNamed).or(() -> cpuDoubt(entry, move).filter(why -> !why.isEmpty()));
     }
 
-    /**
-     * Why the running guest may not work on this host's CPU. The text is empty from an older agent, which compares no
-     * features. Its host stays a destination, or no host could be drained during an upgrade.
-     */
+    /** Why the running guest may not work on this host's CPU. The text is empty if the host could not compare them. */
     private Optional<String> cpuDoubt(VmEntry entry, Kind move) {
         Machine machine = entry.machine();
         if (move != Kind.MIGRATION || machine == null) {
@@ -150,21 +124,9 @@ public final class HostFindings {
                 .findFirst();
     }
 
-    private Optional<String> uncheckedReplica(VmEntry entry) {
-        Machine machine = entry.machine();
-        if (machine == null || supports(Capability.REPLICA_CHECKS)) {
-            return Optional.empty();
-        }
-        return machine.parts().stream()
-                .flatMap(part -> VolumeFact.outdatedOn(host, part)
-                        .map(why -> "has an older agent, which cannot check " + part.need() + ": " + why)
-                        .stream())
-                .findFirst();
-    }
-
     private Optional<String> unmetNeed(VmEntry entry, Kind move, boolean isNamed) {
         Machine machine = entry.machine();
-        if (machine != null && !isOlder()) {
+        if (machine != null) {
             for (Part part : machine.partsOn(host)) {
                 Optional<String> objection = finding(part)
                         .flatMap(found ->
@@ -180,14 +142,6 @@ public final class HostFindings {
                 }
             }
             return Optional.empty();
-        }
-        if (machine != null && !host.equals(entry.at().host())) {
-            Optional<String> beyond = move == Kind.MIGRATION && machine.hasSnapshots()
-                    ? Optional.of("its snapshots")
-                    : machine.beyondOlderAgents();
-            if (beyond.isPresent()) {
-                return Optional.of("runs an older agent, which cannot handle " + beyond.get());
-            }
         }
         return entry.profile().needs().stream()
                 .filter(missing::contains)
@@ -220,7 +174,6 @@ public final class HostFindings {
     public boolean isSecondBest(VmEntry entry, Kind move) {
         return vitals.isRecovering(entry)
                 || cpuDoubt(entry, move).isPresent()
-                || (entry.machine() != null && isOlder())
                 || has(entry, flaw -> flaw != Part.Flaw.SLOW);
     }
 

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One host's {@link Vitals}, ready to be compared with another's. An older agent's host has none. */
+/** One host's {@link Vitals}, ready to be compared with another's. A silent host has none. */
 public final class HostVitals {
     private final Map<String, Check> checks = new HashMap<>();
     private final Set<RecoveryCalls.Run> ready;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Which VMs run on each host or are on their way to it, within one planning pass. */
 public final class Occupancy {
-    private static final Capacity SILENT = new Capacity("", 0, 0, List.of(), List.of());
+    private static final Capacity SILENT = new Capacity("", 0, 0, List.of(), List.of(), RecoveryCalls.Survey.EMPTY);
     private static final List<SeparatingRule> SEPARATING = List.of(KeepApart.RULE, Spread.RULE);
 
     private record GroupOnHost(SeparatingRule rule, String group, HostId host) {}
@@ -180,9 +180,9 @@ public final class Occupancy {
         return load(host).vms.size();
     }
 
-    /** Empty from an older or a silent agent. */
+    /** Empty from a silent agent. */
     public Optional<HostUsage> usage(HostId host) {
-        return Optional.ofNullable(capacity(host).survey()).map(RecoveryCalls.Survey::usage);
+        return Optional.ofNullable(capacity(host).survey().usage());
     }
 
     /** Where the agent does not measure it, the VM is taken to use all that it may. */
@@ -234,7 +234,7 @@ public final class Occupancy {
     }
 
     private HostMemory memoryOf(Capacity host) {
-        HugePages pools = host.survey() == null ? null : host.survey().hugePages();
+        HugePages pools = host.survey().hugePages();
         return new HostMemory(settings::commitLimitMiB, host.totalMiB(), host.availableMiB(), pools);
     }
 }

@@ -338,7 +338,7 @@ public final class Placer {
                 .or(() -> Optional.ofNullable(restrictions.get(entry.vm())).flatMap(more -> more.apply(host)));
     }
 
-    /** A migration leaves no definition behind, and libvirt judges the disks of an older agent's VM. */
+    /** A migration leaves no definition behind, and libvirt judges the disks of an entry without a machine. */
     private Optional<String> tie(VmEntry entry, Kind move) {
         return move == Kind.START
                 ? traits(entry).tie()

@@ -62,7 +62,7 @@ public final class Descriptions {
         return new Scan.Described(found.description(), sights, found.leftovers());
     }
 
-    /** An older agent or coordinator judges by the profile alone, so it names whatever they would get wrong. */
+    /** The profile with what ties the VM to its host. */
     public static VmProfile profile(VmProfile described, Machine machine) {
         return new VmProfile(
                 described.name(),
@@ -70,9 +70,7 @@ public final class Descriptions {
                 described.needs(),
                 described.policy(),
                 described.bestEffort(),
-                machine.tie()
-                        .or(() -> machine.beyondOlderAgents().map(what -> "older agents cannot handle " + what))
-                        .orElse(""),
+                machine.tie().orElse(""),
                 described.startsAtBoot(),
                 described.warnings());
     }

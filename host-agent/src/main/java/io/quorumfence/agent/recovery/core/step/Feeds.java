@@ -76,18 +76,25 @@ final class Feeds {
         };
         agenda.issue(
                 new HostCommand.FetchChanges(peer, cursor),
-                feed -> fetch(peer, core.catalog().fed(peer, feed.changes()), failed, () -> {
-                    core.fetched(peer, feed.changes());
-                    if (feed.changes().isPartial()) {
-                        job.succeeded(agenda.nowNs);
-                        follow(peer, job, feed.next(), fetched);
+                feed -> {
+                    if (feed.isTooOld()) {
+                        tried.add(peer);
+                        job.failed("its agent is older than 0.6", agenda.nowNs);
+                        agenda.after(RETRY_NS, () -> follow(peer, job, feed.next(), fetched));
                         return;
                     }
-                    fetched.run();
-                    job.succeeded(agenda.nowNs);
-                    tried.add(peer);
-                    agenda.after(BATCH_NS, () -> follow(peer, job, feed.next(), fetched));
-                }),
+                    fetch(peer, core.catalog().fed(peer, feed.changes()), failed, () -> {
+                        core.fetched(peer, feed.changes());
+                        job.succeeded(agenda.nowNs);
+                        if (feed.changes().isPartial()) {
+                            follow(peer, job, feed.next(), fetched);
+                            return;
+                        }
+                        fetched.run();
+                        tried.add(peer);
+                        agenda.after(BATCH_NS, () -> follow(peer, job, feed.next(), fetched));
+                    });
+                },
                 failed);
     }
 

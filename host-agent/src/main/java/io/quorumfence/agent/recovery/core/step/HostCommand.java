@@ -122,7 +122,7 @@ public sealed interface HostCommand<R> {
     /** What the probes have found so far. Does not block. */
     record Assess(List<VmEntry> vms) implements HostCommand<Assessment> {}
 
-    /** @param missing the needs that this host lacks, for older coordinators */
+    /** @param missing the needs that this host lacks, for entries without a machine */
     record Assessment(
             List<RecoveryCalls.Finding> findings,
             List<String> missing,

@@ -349,7 +349,7 @@ public final class HostRecovery {
                 limit -> commitLimitMiB = Math.max(0, limit.commitMiB()));
     }
 
-    /** An older coordinator goes on with its orders. */
+    /** A coordinator may not know yet that the cell is disabled. */
     private Receipt unlessDisabled(Supplier<Receipt> order) {
         return whyDisabled(agenda).map(why -> new Receipt(false, why)).orElseGet(order);
     }
@@ -440,7 +440,7 @@ public final class HostRecovery {
     private RecoveryCalls.Report report(
             RecoveryCalls.Feed feed, IntentBook.Shared shared, HostCommand.Assessment found) {
         core.mover().surveyed(found.estimates().links(), found.estimates().sizes());
-        // An older coordinator takes the first page for the whole catalog.
+        // A later page may yet say that a VM was stopped.
         String trouble = feed.changes().isPartial() ? "is still sending its catalog" : scans.trouble();
         RecoveryCalls.Survey survey = core.survey(found.findings(), agenda.nowNs)
                 .with(refusals.addedTo(found.obstacles()))

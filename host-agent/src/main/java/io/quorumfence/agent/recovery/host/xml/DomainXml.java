@@ -22,8 +22,8 @@ public final class DomainXml {
     private static final Pattern ARRIVAL =
             Pattern.compile("\\s*<qf:arrival xmlns:qf=\"urn:quorumfence:hook:1\"[^>]*/>");
     private static final Pattern EMPTY_METADATA = Pattern.compile("\\s*<metadata>\\s*</metadata>");
-    /** The needs that older agents can look for. */
-    private static final Pattern OLDER_NEED = Pattern.compile("(path|network|interface|pool) .*|secret \\S+");
+    /** The needs that a host can look for by their names alone. */
+    private static final Pattern NAMED_NEED = Pattern.compile("(path|network|interface|pool) .*|secret \\S+");
 
     private DomainXml() {}
 
@@ -47,7 +47,7 @@ public final class DomainXml {
                 live.memoryMiB(),
                 parts.stream()
                         .map(Part::need)
-                        .filter(OLDER_NEED.asMatchPredicate())
+                        .filter(NAMED_NEED.asMatchPredicate())
                         .distinct()
                         .sorted()
                         .toList(),
@@ -138,7 +138,7 @@ public final class DomainXml {
                 .filter(backend -> backend.getAttribute("type").equals("emulator"));
     }
 
-    /** The fields of the metadata's policy that the {@link #profile} cannot carry past older agents. */
+    /** The fields of the metadata's policy that the catalog stores as parts, and not in the {@link #profile}. */
     public static List<Part> policyParts(DomainDefinition live, String persistent) throws IOException {
         return policy(live, persistent, new ArrayList<>()).addedFieldsAsParts();
     }
