@@ -10,7 +10,7 @@
 EXTENDS Naturals
 
 CONSTANTS Attaches,    \* whether a disk may be attached to the old qemu
-          Downgrades,  \* whether D may return to a release that takes this proof for one by time
+          LosesGuard,  \* whether D's agent may restart without its guard or hook
           Removed
 
 VARIABLES
@@ -98,7 +98,7 @@ AbsenceProven == /\ Applies /\ (entry \/ Off("EntryConfirmed")) /\ Step("promise
 Ticked == /\ waits /\ (lease = "reset" \/ Off("WaitsForWatchdog")) /\ waits' = FALSE
           /\ UNCHANGED <<source, claim, entry, osd, checks, new, used, twice>>
 
-AgentStarted == /\ checks' \in (IF Downgrades THEN BOOLEAN ELSE {checks}) /\ waits' = (claim = "PROVEN")
+AgentStarted == /\ checks' \in (IF LosesGuard THEN BOOLEAN ELSE {checks}) /\ waits' = (claim = "PROVEN")
                 /\ UNCHANGED <<source, claim, entry, osd, new, used, twice>>
 
 (* Whoever starts the VM may know of any disk that it has. *)

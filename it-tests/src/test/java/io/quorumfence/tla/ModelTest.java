@@ -48,7 +48,7 @@ class ModelTest {
                 "TurnsThreeHosts",
                 "TrustTwoAgents",
                 "BlocklistAttached",
-                "BlocklistDowngraded"
+                "BlocklistUnguarded"
             })
     void holdsInASmallSpace(String configuration) throws Exception {
         Tlc.Verdict verdict = Tlc.check(configuration);
@@ -323,7 +323,7 @@ class ModelTest {
                 arguments("TrustTwoAgents", Set.of("SettlesAfterFailure"), "KnownDoubtProvesNothing"));
     }
 
-    /** The last row is a known limit: a downgrade and an attached disk, both within one failover. */
+    /** The last row is a known limit: a lost guard and an attached disk, both within one failover. */
     static Stream<Arguments> rulesOfCeph() {
         return Stream.of(
                 arguments("BeatAgeOneReader", Set.of("SequenceFollowsClock"), "NoRenewalAfterDate"),
@@ -342,8 +342,8 @@ class ModelTest {
                 arguments("BlocklistAttached", Set.of("DoesNotFreeze"), "LeaseKeepsDisks"),
                 arguments("BlocklistAttached", Set.of("ResetIsDue"), "OneGuest"),
                 arguments("BlocklistAttached", Set.of("NoRule"), "NeverEarly"),
-                arguments("BlocklistDowngraded", Set.of("SaysCephOnly"), "NeverTwice"),
-                arguments("BlocklistDowngraded", Set.of("OwnedIsListed"), "NeverTwice"),
+                arguments("BlocklistUnguarded", Set.of("SaysCephOnly"), "NeverTwice"),
+                arguments("BlocklistUnguarded", Set.of("OwnedIsListed"), "NeverTwice"),
                 arguments("BlocklistBoth", Set.of("NoRule"), "NeverTwice"));
     }
 

@@ -65,9 +65,9 @@ public interface AgentCalls {
                 new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_TOO_OLD.code(), "upgrade its agent first"));
     }
 
-    /** Ends the agent's distrust of a host's fence devices.  */
+    /** Ends the agent's distrust of a host's fence devices. */
     Future<TrustAnswer> trustDevices(AgentAddress agent, HostId host, String by, String why);
 
-    /** Puts the host on hold for so long from now; 0 releases it.  */
+    /** Puts the host on hold for so long from now; 0 releases it. */
     Future<HoldAnswer> hold(AgentAddress agent, long forMs, String by);
 }

@@ -67,7 +67,7 @@ final class PermitEnds {
             return Reply.json(200, new Receipts.PermitChanged(VerdictViews.permit(done.permit())));
         }
         if (answer instanceof PermitAnswer.Rejected no) {
-            // An agent says so when it has taken the wish; one of an earlier release with another status.
+            // An agent says so when it has taken the wish.
             return no.isEnding()
                     ? Reply.json(202, new Receipts.PermitEnding(permit, no.detail()))
                     : Reply.relayed(no.retryable() ? 503 : 409, no.code(), no.detail());

@@ -66,7 +66,7 @@ final class AlertRelay {
                         "CloudStack has not restarted " + Phrases.some(names) + "; qf status shows why"));
     }
 
-    /** All coordinators try the agents in one order, so that an alert is delivered once.  */
+    /** All coordinators try the agents in one order, so that an alert is delivered once. */
     private void relay(CellId cell, CellPicture picture) {
         RecoveryCalls.Alerts body = new RecoveryCalls.Alerts(Stream.concat(
                         picture.status().alerts().stream()

@@ -110,7 +110,7 @@ final class DrainCommands {
             return cell.vms().stream().filter(vm -> occupies(vm, host)).toList();
         }
 
-        /** Empty until the host's agent knows of the drain.  */
+        /** Empty until the host's agent knows of the drain. */
         private static Optional<List<String>> shutOff(Recovery.CellRecovery cell, String host) {
             return cell.drained().stream()
                     .filter(drain -> host.equals(drain.host()))

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * What the loss of a host would do to the storages that run on the hosts, by the agents' latest reports. A host that
- * runs none, or has an agent of 0.4, has no answer and stands in nobody's way. Immutable.
+ * runs none has no answer and stands in nobody's way. Immutable.
  */
 public final class StorageOutlook {
 

@@ -81,7 +81,7 @@ public final class Peers {
 
     /**
      * Reads a route with the read role. Fails after five seconds, and on any status but 200. A coordinator that
-     * requires credentials refuses until its next {@link #update}, and always if it is of an earlier release.
+     * requires credentials refuses until its next {@link #update}.
      */
     public Future<JsonObject> get(URI address, String path) {
         return read(client, address, path, Map.of("Authorization", "Bearer " + tokens.ownSecret()));

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The audit log's table. An older coordinator on the same file ignores it. */
+/** The audit log's table. */
 final class AuditTable {
     /** Accepted operator calls are kept beyond this, so a busy cloud or a refused caller cannot push them out. */
     static final int CALLS_KEPT = 50_000;

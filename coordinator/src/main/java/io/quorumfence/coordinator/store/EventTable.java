@@ -37,7 +37,7 @@ final class EventTable {
                 VerdictJson.evidence(event.evidence()).encode(),
                 event.incident(),
                 null);
-        // After a restart it sees old facts again, which a coordinator of an earlier release would show twice.
+        // After a restart it sees old facts again.
         if (Repeats.fact(report).isEmpty() || !ReportTable.hasAlike(db, report)) {
             ReportTable.add(db, List.of(report), "own", "");
         }

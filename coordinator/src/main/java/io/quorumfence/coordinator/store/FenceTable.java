@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 
-/** Verdicts on fence requests in the history. An older coordinator on the same file ignores the table. */
+/** Verdicts on fence requests in the history. */
 final class FenceTable {
     private static final int ROWS_KEPT = 100_000;
 

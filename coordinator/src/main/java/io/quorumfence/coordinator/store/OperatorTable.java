@@ -5,7 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Operators' words in the history. An older coordinator on the same file does not look at them. */
+/** Operators' words in the history. */
 final class OperatorTable {
     private static final int ROWS_KEPT = 100_000;
 

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The reports of all coordinators, and how far each source has been copied. An older coordinator ignores both. */
+/** The reports of all coordinators, and how far each source has been copied. */
 final class ReportTable {
     static final String NEWEST_FIRST = " ORDER BY at_ms DESC, origin DESC, number DESC, source DESC";
 

@@ -2,7 +2,7 @@ package io.quorumfence.coordinator.view;
 
 import java.util.List;
 
-/** The recovery policy that is in force for a VM.  */
+/** The recovery policy that is in force for a VM. */
 public record Policy(
         boolean restart,
         int priority,

@@ -12,7 +12,7 @@ public record UsageReport(List<CellUsage> cells) {
     public record CellUsage(String cell, List<HostLoad> hosts) {}
 
     /**
-     * One host. The CPU figures are absent from an older agent.
+     * One host. The CPU figures are absent before the first measurement.
      *
      * @param configuredMiB of its running VMs
      * @param cpuPercent of all its CPUs, smoothed over about a minute

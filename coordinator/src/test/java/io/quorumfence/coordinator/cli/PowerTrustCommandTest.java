@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.Waits;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +29,12 @@ class PowerTrustCommandTest {
     void aCell() {
         rig = new Rig(directory);
         rig.cell.agent("h2").calls.put(PATH, body -> Optional.of(JsonObject.of("host", "h1", "wasDistrusted", true)));
+        for (String host : List.of("h1", "h3")) {
+            rig.cell
+                    .agent(host)
+                    .calls
+                    .put(PATH, body -> Optional.of(JsonObject.of("host", "h1", "wasDistrusted", false)));
+        }
         Waits.until("healthy", () -> run("status") == 0);
     }
 
@@ -40,9 +47,8 @@ class PowerTrustCommandTest {
         return qf.run(Map.of("QF_COORDINATOR", rig.url()), line.split(" ", -1));
     }
 
-    /** The agent of h3 does not know the path, as in release 0.4. */
     @Test
-    void clearsTheDistrustBesideAnOlderAgentAndRecordsWhoDid() {
+    void clearsTheDistrustAndRecordsWhoDid() {
         assertThat(run(TRUST)).as(qf.err).isZero();
         assertThat(qf.out).isEqualTo("The fence devices of h1 are no longer distrusted on h2.\n");
 

@@ -91,21 +91,6 @@ class StopCommandsTest {
     }
 
     @Test
-    void olderAgentsGetNoOrder() {
-        publish(entry -> entry);
-
-        assertThat(run("vm stop web")).isEqualTo(Exit.REFUSED);
-        assertThat(qf.err).contains("the agent of h1 is too old");
-        assertThat(run("cell shutdown --yes")).isEqualTo(Exit.REFUSED);
-        assertThat(qf.err).contains("agent-too-old");
-        assertThat(run("cell shutdown --cancel")).isZero();
-        assertThat(qf.out).contains("No shutdown is under way");
-        assertThat(run("vm policy web --maintenance stop")).as(qf.err).isZero();
-        assertThat(run("plan --drain h1")).isEqualTo(Exit.DEGRADED);
-        assertThat(qf.out).contains("too old to shut it down");
-    }
-
-    @Test
     void aBadDeadlineStopsNothing() {
         VmId vm = publish(entry -> entry.ended(VmEntry.State.VANISHED));
 
@@ -114,5 +99,13 @@ class StopCommandsTest {
             assertThat(qf.err).contains("deadline");
         }
         assertThat(cell.entry(vm).state()).isEqualTo(VmEntry.State.VANISHED);
+    }
+
+    @Test
+    void thereIsNoShutdownToCancel() {
+        publish(entry -> entry);
+
+        assertThat(run("cell shutdown --cancel")).isZero();
+        assertThat(qf.out).contains("No shutdown is under way");
     }
 }

@@ -122,6 +122,6 @@ class VmCommandTest {
                     return status;
                 });
         Waits.until("listed", () -> run("vms") == 0 && qf.out.contains(vm.toString()));
-        assertThat(qf.out).contains("leaving", "somebody", "in use again", "waits for h3");
+        assertThat(qf.out).contains("leaving");
     }
 }

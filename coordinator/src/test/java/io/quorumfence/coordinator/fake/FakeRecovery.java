@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.Part;
@@ -54,6 +55,7 @@ public final class FakeRecovery implements AutoCloseable {
 
     private final Map<HostId, MigrationReport.Transfer> sending = new ConcurrentHashMap<>();
     private final Catalog catalog = new Catalog();
+    private final IntentBook intents = new IntentBook();
     private final Rig rig;
     private final Coordinator coordinator;
 
@@ -67,6 +69,7 @@ public final class FakeRecovery implements AutoCloseable {
                             ? Optional.empty()
                             : Optional.of(report(agent.host())));
             agent.calls.put(RecoveryCalls.MIGRATE, this::migrate);
+            agent.calls.put(IntentBook.SHARE, this::share);
             agent.calls.put(RecoveryCalls.EDIT, body -> edit(agent.host().value(), body));
         }
         coordinator = Coordinator.start(
@@ -173,8 +176,19 @@ public final class FakeRecovery implements AutoCloseable {
                 new RecoveryCalls.Capacity("", 3_584, 3_584, List.of(), orders, survey.with(migration)),
                 null,
                 null,
-                null,
+                new IntentBook.Shared(intents.since(0, System.nanoTime()), List.of()),
                 null));
+    }
+
+    private synchronized Optional<JsonObject> share(JsonObject body) {
+        try {
+            Messages.readRequest(Messages.parse(body.toBuffer().getBytes()), IntentBook.Shared.class)
+                    .intents()
+                    .forEach(intent -> intents.merge(intent, catalog::advance, System.nanoTime()));
+        } catch (InvalidMessage e) {
+            throw new IllegalStateException(e);
+        }
+        return Optional.of(json(RecoveryCalls.Receipt.ACCEPTED));
     }
 
     private synchronized Optional<JsonObject> edit(String host, JsonObject body) {

@@ -31,7 +31,7 @@ public final class PeerJson {
     public static final long VERSION = 1;
 
     public static final String OPINION_PATH = "/v1/peer/opinion";
-    /** A query parameter of that path.  */
+    /** A query parameter of that path. */
     public static final String WITH_DEVICE = "device";
 
     public static final String PROMISE_PATH = "/v1/peer/promise";

@@ -67,14 +67,6 @@ class SwitchRelayTest {
     }
 
     @Test
-    void anOlderAgentIsNotAskedAtEachTick() {
-        own = ON;
-        answer = Future.failedFuture(new UnsupportedOperationException());
-        tick(0, 2, 100);
-        assertThat(sent).containsExactly(ON);
-    }
-
-    @Test
     void ofTwoOrdersWithOneRevisionTheOneThatDisablesWins() {
         CellSwitch rival = new CellSwitch(OFF.revision(), false, "bob");
         assertThat(OFF.replaces(rival)).isTrue();

@@ -28,8 +28,8 @@ final class MigrationMutants {
                 planner(
                                 "pause-setting-is-not-sent",
                                 "Migrations",
-                                "pass.supports(source, Capability.SUPERVISED_MIGRATION)",
-                                "false")
+                                "new Migrate.Limits(pass.settings.moves().maxPause().toMillis(), need.stallMs)",
+                                "null")
                         .shownBy("busy-guests-in-a-drain"),
                 planner("long-migrations-share-link", "LinkSharing", "!mayJoin(pass.times, entry, other)", "false")
                         .shownBy("busy-guest-gets-the-link"),

@@ -124,9 +124,6 @@ final class StandInMutants {
                 Mutant.of("later-count-needs-no-majority", "15")
                         .inC(CORE, "s->later.needed = hosts / 2;", "s->later.needed = 1;")
                         .shownBy("stale-count-minority"),
-                Mutant.of("alert-ignores-an-old-count", "21")
-                        .core("AbsentAgents.java", "set.epoch() == heard.epoch()", "set.epoch() < 0")
-                        .shownBy("stale-count-old"),
                 Mutant.of("agent-is-never-summoned", "21")
                         .inC(CORE, "        summon_if_due(s, view, orders);", "")
                         .shownBy("summon"),

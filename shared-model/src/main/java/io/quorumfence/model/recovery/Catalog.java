@@ -117,7 +117,7 @@ public final class Catalog {
             this(vm, revision, policy, null);
         }
 
-        /** The edit that replaces this one. An older agent can take it unless a newer field was ever set. */
+        /** The edit that replaces this one. */
         public Policy replacedBy(VmPolicy next, long nextRevision) {
             return new Policy(vm, nextRevision, next, newerRevision == null ? null : nextRevision, unknown);
         }
@@ -195,8 +195,8 @@ public final class Catalog {
      *
      * @param reached the replica has all changes of these hosts up to here
      * @param omitted the beats of these hosts spoke of changes up to here without naming their VMs
-     * @param spread null from an older agent
-     * @param lives null from an older agent
+     * @param spread null where the sender has nothing to say of it
+     * @param lives null in the files and feeds of releases before 0.6
      * @param more true in each {@link #page} but the last; else null
      */
     public record Sync(
@@ -221,7 +221,6 @@ public final class Catalog {
             omitted = List.copyOf(omitted);
         }
 
-        /** None from an older agent. */
         public List<Life> begun() {
             return lives == null ? List.of() : lives.begun();
         }
@@ -257,10 +256,7 @@ public final class Catalog {
     /**
      * Some entries of a catalog.
      *
-     * @param sync null from an older agent
-     * @param starts all {@link Catalog#announce announced} starts of the sender's own host; null from an older agent
-     * @param origins null from an older agent
-     * @param inventory null from an older agent
+     * @param starts all {@link Catalog#announce announced} starts of the sender's own host
      */
     public record Changes(
             List<VmEntry> vms,

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * and {@link #spelled} writes them. Pure.
  *
  * <p>No spelling may change, and none is added: new data gets a field, which is kept among the {@link UnknownFields}.
- * A row must be written exactly as it was read, or an older agent would take its own entry for another one.
+ * A row must be written exactly as it was read, or an agent of 0.6 would take its own entry for another one.
  */
 public final class CatalogCodec {
     static final String PAUSED = "it came back paused, as it was before the failure, and its guest has not booted";

@@ -118,7 +118,7 @@ public final class DiskUsers {
 
     private static boolean isOneImage(User mine, User other) {
         if (other.entry.machine() == null && mine.part.use() != Part.Use.DISK) {
-            return false; // An older agent does not say whether its VM shares the disk too.
+            return false; // An entry without a machine does not say whether its VM shares the disk too.
         }
         return isSameDisk(mine, other, mine.entry.home())
                 && !(mine.part.ids().isEmpty() && mine.part.need().startsWith(DEVICE));
@@ -159,7 +159,7 @@ public final class DiskUsers {
         Part.Use one = mine.part.use();
         Part.Use two = other.part.use();
         if (mine.entry.machine() == null || other.entry.machine() == null) {
-            // An older agent does not say how a VM uses a path.
+            // An entry without a machine does not say how a VM uses a path.
             return (one == Part.Use.DISK || two == Part.Use.DISK) && runs.test(other.entry);
         }
         // A write to a backing file corrupts its overlay. The start check skips the overlays in needs().

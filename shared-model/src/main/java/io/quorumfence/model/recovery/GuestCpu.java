@@ -8,8 +8,7 @@ import java.util.Optional;
  * The CPU features of a running guest, which the destination of a live migration must have. They are the first id of
  * the part that states its {@link Requirement.Cpu}. No agent refuses a start because of them.
  *
- * <p>A host that cannot take the running guest reports the part as missing, with a reason. An older agent reports it as
- * missing too, but without a reason.
+ * <p>A host that cannot take the running guest reports the part as missing, with a reason.
  */
 public final class GuestCpu {
     /** Begins the part's need, which goes on with the guest's CPU definition. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of one host within one decision, for placement and for the disk watch. Each size of huge pages is counted
- * by itself, apart from ordinary memory. An older agent reports no pools, so all its memory counts as ordinary.
+ * by itself, apart from ordinary memory.
  */
 public final class HostMemory {
     /** The page size that stands for ordinary memory. */

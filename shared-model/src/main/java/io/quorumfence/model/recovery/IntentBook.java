@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * off brings none back and no wall clock decides about a deadline. Not thread-safe.
  */
 public final class IntentBook {
-    /** The agent's route that takes {@link Shared}.  */
+    /** The agent's route that takes {@link Shared}. */
     public static final String SHARE = "/v1/recovery/intents";
 
     private static final int KEPT_MAX = 2_000;
@@ -130,7 +130,7 @@ public final class IntentBook {
     /** Whether the stopped VM may be started or moved for this inquiry. */
     public boolean allows(VmId vm, InventoryCalls.Source source, long nowNs) {
         return inForce(vm, nowNs)
-                .map(intent -> intent.id().equals(source.inquiry()))
-                .orElse(!source.inquiry().startsWith(VmIntent.ID_PREFIX));
+                .filter(intent -> intent.id().equals(source.inquiry()))
+                .isPresent();
     }
 }

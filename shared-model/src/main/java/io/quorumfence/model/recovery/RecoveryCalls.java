@@ -17,7 +17,7 @@ public final class RecoveryCalls {
     /** Takes a {@link Run} that {@link Vitals#ailing} lists. The agent checks the guest again. May be repeated. */
     public static final String RESET = "/v1/recovery/reset";
 
-    /** Takes a {@link MemoryLimit}.  */
+    /** Takes a {@link MemoryLimit}. */
     public static final String MEMORY = "/v1/recovery/memory";
 
     /** Takes the {@link Shutdown} that the agent has reported: no more VMs will leave. May be repeated. */

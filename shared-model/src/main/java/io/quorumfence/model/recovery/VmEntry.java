@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param edit rises with each change within the run, to a new stamp if the change bears on what is started
  * @param crashes crashes since the VM last ran for a long time
  * @param failures failed starts and migrations since the run began, the latest last
- * @param machine null in an entry that an older agent wrote or passed on
+ * @param machine null in an entry that was stored before 0.3
  * @param unknown they last until the VM starts or migrates
  */
 public record VmEntry(

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param revision orders the intents of one VM
  */
 public record VmIntent(String id, VmId vm, long revision, Wish wish, Author author, Target target, Result result) {
-    /** Tells an intent's id from that of a request which a coordinator of release 0.5 keeps to itself. */
-    public static final String ID_PREFIX = "i-";
 
     static final Comparator<VmIntent> LATER =
             Comparator.comparingLong(VmIntent::revision).thenComparing(VmIntent::id);

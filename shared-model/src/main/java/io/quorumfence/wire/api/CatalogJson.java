@@ -93,7 +93,7 @@ final class CatalogJson extends JacksonAnnotationIntrospector {
                     if (within != null && value instanceof VmPolicy policy) {
                         value = SORTED.readerForUpdating(Messages.toMap(policy)).readValue(within);
                     }
-                    // A policy row is also part of a request, in which an older agent refuses even a null.
+                    // A policy row is also part of a request, in which an agent refuses even a null.
                     if (value != null || !(row instanceof Catalog.Policy)) {
                         values.defaultSerializeField(field.getName(), value, out);
                     }

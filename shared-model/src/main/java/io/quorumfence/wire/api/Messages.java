@@ -44,7 +44,7 @@ public final class Messages {
         Object value();
     }
 
-    /** An older agent refuses a request with a field that it does not know, even if that is null. */
+    /** An agent refuses a request with a field that it does not know, even if that is null. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     interface WithoutNulls {}
 

@@ -56,11 +56,9 @@ class IntentBookTest {
     }
 
     @Test
-    void anOlderCoordinatorStartsAVmUnlessAnIntentIsOpen() {
-        merge(intent(VM, 1, Goal.STOP, Stage.OPEN), 0);
-        assertThat(startsFor("ab12:1", 0)).isFalse();
+    void aStartNeedsItsOwnIntentInForce() {
         merge(intent(VM, 1, Goal.STOP, Stage.DONE), 0);
-        assertThat(startsFor("ab12:1", 0)).isTrue();
+        assertThat(startsFor("ab12:1", 0)).isFalse();
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Drafts the messages about hosts that have failed or were shut down.  */
+/** Drafts the messages about hosts that have failed or were shut down. */
 final class IncidentDrafts {
     static final String FAILED = "host-failed";
     static final String SHUT_DOWN = "host-shut-down";

@@ -9,7 +9,7 @@ import java.util.List;
  * @param survives as {@link Planner#survives}
  * @param atRisk the VMs that would not come back, or may not, by name
  * @param accepted how many more there are whose policy accepts that
- * @param byOlderAgents how many other VMs are placed by the rule of older agents
+ * @param byOlderAgents how many other VMs have an entry without a machine
  */
 public record Risks(int survives, List<VmOutlook> atRisk, int accepted, int byOlderAgents) {
     /** Of a cell without recovery. */

@@ -69,7 +69,7 @@ public final class Stops {
                 .isPresent();
     }
 
-    /** Whether only hosts that missed a shutdown of the cell are on.  */
+    /** Whether only hosts that missed a shutdown of the cell are on. */
     public boolean isCellOff() {
         return recorded > over && !agents.isEmpty();
     }

@@ -24,7 +24,7 @@ public record VmOutlook(
     public static final String AT_RISK = RecoveryRefusal.AT_RISK.code();
     /** The same, but its policy accepts that. */
     public static final String RISK_ACCEPTED = RecoveryRefusal.RISK_ACCEPTED.code();
-    /** A running VM that is placed by the rule of older agents. */
+    /** A running VM whose entry has no machine, so that it is placed by the names of its files. */
     public static final String OLDER_AGENT = RecoveryRefusal.OLDER_AGENT.code();
 
     /** Where the VM stands. */

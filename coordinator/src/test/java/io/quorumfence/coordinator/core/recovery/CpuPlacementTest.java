@@ -77,7 +77,7 @@ class CpuPlacementTest {
     }
 
     @Test
-    void aHostWithAnOlderAgentIsTheLastChoiceOfADrain() {
+    void aHostThatCouldNotCompareTheCpuIsTheLastChoiceOfADrain() {
         misses(H2, "");
         assertThat(drained().destination()).isEqualTo(H3);
         misses(H3, LACKS);

@@ -159,7 +159,7 @@ class HugePagePlacementTest {
     }
 
     @Test
-    void anOlderAgentsMemoryCountsAsOneSum() {
+    void theMemoryOfAHostWithoutPoolsCountsAsOneSum() {
         huge(H1, SMALL, 2_048);
         rig.survey(H2, Map.of(HugePages.amount(SMALL, 2_048), Part.Flaw.MISSING));
         assertThat(planned()).containsExactly("h2");

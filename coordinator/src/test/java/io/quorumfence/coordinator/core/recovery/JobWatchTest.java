@@ -66,7 +66,7 @@ class JobWatchTest {
     }
 
     @Test
-    void anOlderAgentReportsNoJobsAndIsCountedOn() {
+    void aHostWithoutOverdueJobsIsCountedOn() {
         rig.run(120);
         List<Alert> alerts = new ArrayList<>();
         rig.planner.jobs().addAlerts(alerts, TimeUnit.SECONDS.toNanos(120));

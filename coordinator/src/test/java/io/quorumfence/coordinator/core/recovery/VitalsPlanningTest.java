@@ -125,7 +125,7 @@ class VitalsPlanningTest {
     }
 
     @Test
-    void theCoordinatorMeasuresTheDelayForAnOlderAgent() {
+    void theCoordinatorMeasuresTheDelayForAHostWithoutVitals() {
         vm(H1, "db");
         rig.catalog.merge(vm(H2, "app", "db").ended(VmEntry.State.CRASHED));
 

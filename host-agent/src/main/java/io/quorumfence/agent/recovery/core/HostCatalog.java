@@ -317,7 +317,7 @@ public final class HostCatalog {
                 .orElse(0);
     }
 
-    /** What this host's beats shall say.  */
+    /** What this host's beats shall say. */
     public BeatMarks marks() {
         long confirmed = confirmed();
         // The next beat replaces the one that has told this host of its loss.

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param run the latest run of the VM on this host; 0 for none
  * @param basis how the VM was defined in the catalog when its owner wrote this copy; empty if that is not known
  * @param bootId the boot in which the copy was last seen
- * @param upkeep null from an older agent
- * @param lineage null from an older agent
+ * @param upkeep null in the file of an earlier release
+ * @param lineage null in the file of an earlier release
  */
 public record LocalCopy(
         VmId vm,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param live the domain as it runs, hot-plugged devices included
  * @param persistent its stored configuration; empty for a transient domain
  * @param paused whether its owner has paused it
- * @param extras null from an older agent
+ * @param extras null in the file of an earlier release
  */
 public record Definition(
         String live,

@@ -52,7 +52,7 @@ public final class Intents {
 
     /** @param process makes the ids of this coordinator unique */
     public Intents(String process, Returns returns) {
-        prefix = VmIntent.ID_PREFIX + process + "-";
+        prefix = "i-" + process + "-";
         this.returns = returns;
     }
 
