@@ -79,8 +79,8 @@ class InstallGuideTest {
     void qfWorksOnAnotherHostWhileTheFirstCoordinatorIsDown() {
         SystemdHost third = cell.host(3);
         third.run("qf hosts\nrm -r /etc/quorumfence/coordinators ~/.config/quorumfence");
-        assertThat(third.run("! qf hosts")).contains("qf cell connect");
-        cell.host(1).run("qf cell connect /root/cell.yaml\nsystemctl stop quorumfence-coordinator\nqf hosts");
+        assertThat(third.run("! qf hosts")).contains("qf cell apply");
+        cell.host(1).run("qf cell apply /root/cell.yaml\nsystemctl stop quorumfence-coordinator\nqf hosts");
         assertThat(third.run("systemctl stop quorumfence-coordinator\nqf hosts"))
                 .contains("asking https://192.0.2.12:8080");
         assertThat(third.attempt("qf host release kvm3 --why test").code()).isEqualTo(77);

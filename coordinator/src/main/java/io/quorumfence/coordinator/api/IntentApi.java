@@ -185,13 +185,9 @@ final class IntentApi {
                                 .isPresent())
                         .map(entry -> entry.at().host())
                         .stream());
-        loop.planner()
-                .firstTooOld(involved)
-                .ifPresentOrElse(
-                        host -> Reply.refusal(
-                                        409, ApiRefusal.AGENT_TOO_OLD, "the agent of " + host + " is older than 0.6")
-                                .send(call),
-                        () -> await(loop.ask(vm, wish, author, inService), wait.toNanos()));
+        if (!RecoveryApi.refusesTooOld(call, loop, involved)) {
+            await(loop.ask(vm, wish, author, inService), wait.toNanos());
+        }
     }
 
     /** The stop and the migration of a running VM are answered as soon as they are accepted. */

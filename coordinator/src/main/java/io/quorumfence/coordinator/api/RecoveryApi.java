@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The routes of automatic recovery. Belongs to the gate's loop. */
@@ -154,6 +155,9 @@ public final class RecoveryApi {
                     one.host(), after(catalog.drain(one.host()).map(Catalog.Drain::revision)), drained, by, why);
             if (drained && body.returnVms() != null) {
                 throw new BadBody("returnVms applies only to a resume");
+            }
+            if (drained && refusesTooOld(request, loop, Stream.of(one.host()))) {
+                return;
             }
             boolean changes = catalog.isDrained(one.host()) != drained;
             boolean returnVms = Objects.requireNonNullElse(
@@ -281,5 +285,14 @@ public final class RecoveryApi {
 
     static Reply unavailable(String detail) {
         return Reply.refusal(503, ApiRefusal.NO_AGENTS, detail);
+    }
+
+    /** Answers the call if recovery would have to give one of these hosts an order that its agent cannot take. */
+    static boolean refusesTooOld(RoutingContext call, RecoveryLoop loop, Stream<HostId> hosts) {
+        Optional<HostId> old = loop.planner().firstTooOld(hosts);
+        old.ifPresent(
+                host -> Reply.refusal(409, ApiRefusal.AGENT_TOO_OLD, "the agent of " + host + " is older than 0.6")
+                        .send(call));
+        return old.isPresent();
     }
 }

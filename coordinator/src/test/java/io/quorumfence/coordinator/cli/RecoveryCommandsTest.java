@@ -288,7 +288,7 @@ class RecoveryCommandsTest {
         awaitOutput("db", "recovery");
         awaitOutput("agent-too-old", "status");
         assertThat(qf.out).contains("Upgrade the host to 0.6.0").doesNotContain("job-failing");
-        for (String words : List.of("vm stop db --yes", "vm migrate db h2", "cell shutdown --yes")) {
+        for (String words : List.of("vm stop db", "vm migrate db h2", "host drain h1", "cell shutdown --yes")) {
             assertThat(run(words.split(" "))).as(words + qf.err).isEqualTo(Exit.REFUSED);
             assertThat(qf.err).contains("agent-too-old", "h1");
         }
@@ -329,11 +329,11 @@ class RecoveryCommandsTest {
 
     @Test
     void aDrainIsNotDoneWhileAVmAtRiskStays() {
-        start("h1");
+        start();
         running("db", LOCAL_DISK);
         awaitOutput("db", "recovery");
         assertThat(run("host", "drain", "h1")).isEqualTo(Exit.REFUSED);
-        assertThat(qf.out).contains("not-migrated", "has not listed its shut-off VMs", "NOT EMPTY");
+        assertThat(qf.out).contains("not-migrated", "NOT EMPTY");
     }
 
     @Test

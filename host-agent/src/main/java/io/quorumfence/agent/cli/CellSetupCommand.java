@@ -20,7 +20,6 @@ import io.quorumfence.agent.setup.CellFile;
 import io.quorumfence.agent.setup.CellInit;
 import io.quorumfence.agent.setup.CellKeys;
 import io.quorumfence.agent.setup.CellRestore;
-import io.quorumfence.agent.setup.ClientSetup;
 import io.quorumfence.agent.setup.HostRejoin;
 import io.quorumfence.agent.setup.LocalAgent;
 import io.quorumfence.agent.setup.LocalChange;
@@ -303,17 +302,6 @@ public final class CellSetupCommand {
                     local ? StoredCellFile.local() : StoredCellFile.local().compared(RemoteShell.overSsh());
             stored.warnings().forEach(spec.commandLine().getErr()::println);
             spec.commandLine().getOut().append(stored.text()).flush();
-            return 0;
-        });
-    }
-
-    @Command(
-            name = "connect",
-            mixinStandardHelpOptions = true,
-            description = "Lets root use qf on every host: lists the coordinators there, and adds a read-only token.")
-    int connect(@Mixin Target target, @Mixin Consent consent) {
-        return Operation.reported(spec, () -> {
-            new ClientSetup(read(target.file), RemoteShell.overSsh(), steps(consent)).connect();
             return 0;
         });
     }

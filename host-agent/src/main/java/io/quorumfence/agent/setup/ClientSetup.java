@@ -18,13 +18,6 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
     private static final String TOKEN = "~/.config/quorumfence/token";
     private static final int TOKEN_NAME_MAX = 32;
 
-    /** Any answer will do, a refusal too. */
-    private static final String PROBE = """
-            [ -e %s ] || exit 0
-            qf hosts --coordinator %s --coordinator-ca %s >/dev/null 2>&1 && echo answers && exit
-            case $? in 1 | 2 | 77) echo answers ;; esac
-            """;
-
     /** Removes the token that an interrupted run or an earlier system of the host has left. */
     private static final String REVOKE = """
             name=%s tokens=%s
@@ -49,11 +42,6 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
             case $(cat $saved 2>/dev/null) in "$url") ;; "${url%%:*}":*) echo "$url" >$saved ;; esac
             """;
 
-    /** Sets all hosts of an existing cell up, if its coordinators answer as {@code qf cell init} starts them. */
-    public void connect() throws IOException {
-        new ClientSetup(withExistingCoordinators(cell, shell), shell, steps).connectAll();
-    }
-
     /** With the coordinators that the hosts have, unless the cell file names them. */
     static CellFile withExistingCoordinators(CellFile cell, RemoteShell shell) {
         if (cell.options().namesCoordinators()) {
@@ -69,17 +57,6 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
         });
         return cell.withCoordinators(
                 cell.coordinatorsAmong(host -> found.get(cell.hosts().indexOf(host)), host -> false));
-    }
-
-    private void connectAll() throws IOException {
-        Steps.refuseIfAny(cell.coordinators().stream()
-                .filter(host -> !answers(host))
-                .map(host -> host.id() + ": no coordinator with tokens and the cell's certificate answers at "
-                        + url(host) + "; start it, or correct coordinators and coordinatorPort in the cell file."
-                        + " For another set-up, see docs/reference/security.md#how-qf-connects")
-                .toList());
-        run(cell.hosts());
-        steps.finish("Root can use qf on every host of " + cell.cell() + ".");
     }
 
     void run(List<CellFile.Host> hosts) throws IOException {
@@ -103,11 +80,6 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
             // Last, so that a repeated run makes another token unless every coordinator has this one.
             shell.run(host, Scripts.create(TOKEN, "600", issue(tokenName(host), up) + "\n"));
         }
-    }
-
-    private boolean answers(CellFile.Host host) {
-        String probe = PROBE.formatted(GeneratedFiles.TOKENS, Scripts.quoted(url(host)), GeneratedFiles.CA);
-        return !shell.run(host, probe).isBlank();
     }
 
     /** A host's own coordinator comes first. {@code qf token} reads the logins. */

@@ -1,9 +1,7 @@
 package io.quorumfence.agent.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.effect.local.ProgramRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +28,6 @@ class ClientSetupTest {
                 case $1$2 in
                 tokencreate) echo "$3 $5 secret-$$ now" >>"$7"; echo "secret-$$" ;;
                 tokenrevoke) sed -i "/^$3 /d" "$5" ;;
-                *) [ -e ~/down ] && return 69 || return 77 ;;
                 esac
             }
             """;
@@ -62,7 +59,7 @@ class ClientSetupTest {
             assertThat(run.code()).as(run.complaint()).isZero();
             return run.out();
         };
-        new ClientSetup(CELL, shell, new Steps(false, said::add, question -> true)).connect();
+        new ClientSetup(CELL, shell, new Steps(false, said::add, question -> true)).run(CELL.hosts());
     }
 
     @Test
@@ -89,13 +86,6 @@ class ClientSetupTest {
                 .content()
                 .endsWith("1:8080 # ssh root@h1\nhttps://127.0.0.2:8080 # ssh root@h2\n");
         assertThat(said).noneMatch(line -> line.contains("secret"));
-    }
-
-    @Test
-    void changesNothingUnlessEveryCoordinatorAnswers() throws IOException {
-        Files.createFile(hosts.resolve("h2/down"));
-        assertThatThrownBy(this::connect).isInstanceOf(StartException.class).hasMessageContaining("h2: no coordinator");
-        assertThat(hosts.resolve("h1/coordinators")).doesNotExist();
     }
 
     @Test

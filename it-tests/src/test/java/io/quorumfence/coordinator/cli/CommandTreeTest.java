@@ -76,8 +76,6 @@ class CommandTreeTest {
         assertThat(qf(0, "cell", "--help") + qf(64, "cell")).doesNotContain("add-host", "remove-host", "  connect");
         assertThat(commands()).contains("vm class").doesNotContain("cell add-host");
         assertThat(qf(0, "cell", "add-host", "--help")).contains("qf cell apply");
-        assertThat(qf(78, "cell", "connect", agent.resolve("absent.yaml").toString()))
-                .contains("absent.yaml");
     }
 
     @Test
