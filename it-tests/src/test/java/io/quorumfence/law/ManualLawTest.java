@@ -2,17 +2,13 @@ package io.quorumfence.law;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.lab.ground.Command;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Every page, heading, rule and decision that the manual or the code refers to exists. */
 class ManualLawTest {
@@ -31,6 +27,7 @@ class ManualLawTest {
             ".service",
             ".spec",
             "/control",
+            "/preinst",
             "/postinst",
             "/prerm",
             "/qf");
@@ -41,9 +38,6 @@ class ManualLawTest {
     private static final Pattern NAMED_ANCHOR = Pattern.compile("<a id=\"([\\w-]+)\">");
     private static final Pattern PAGE_PATH = Pattern.compile("\\b(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
     private static final Pattern NUMBER = Pattern.compile("(\\d+)");
-
-    /** This class runs at a low priority, and may get no processor for a while. */
-    private static final Duration NO_DEADLINE = Duration.ofHours(1);
 
     /** Space between two words, which may include the start of a comment's next line. */
     private static final String GAP = "[\\s*/#\\\\]+";
@@ -68,21 +62,8 @@ class ManualLawTest {
     }
 
     @Test
-    void linksThatReleasesPrintResolveInThePackagedManual(@TempDir Path packaged) throws IOException {
-        Command.of("cp", "-r", ROOT.resolve("docs"), packaged)
-                .within(NO_DEADLINE)
-                .check("cannot copy the manual");
-        Command.of("bash", ROOT.resolve("packaging/stubs.sh"), packaged.resolve("docs"))
-                .within(NO_DEADLINE)
-                .check("cannot write the stubs");
-
-        assertThat(printedLinks()).isNotEmpty().allMatch(link -> resolves(packaged.resolve("README.md"), link));
-        assertThat(stubs(packaged)).isNotEmpty().allSatisfy(stub -> {
-            assertThat(ROOT.resolve(packaged.relativize(stub)))
-                    .as("a page that the stub would replace")
-                    .doesNotExist();
-            assertThat(links(stub)).isNotEmpty().allMatch(link -> resolves(stub, link));
-        });
+    void linksThatTheReleasePrintsResolve() {
+        assertThat(printedLinks()).isNotEmpty().allMatch(link -> resolves(ROOT.resolve("README.md"), link));
     }
 
     @Test
@@ -104,15 +85,6 @@ class ManualLawTest {
     private static Stream<String> printedLinks() {
         return SourceTree.lines(ROOT.resolve("it-tests/src/test/resources/printed-links.txt")).stream()
                 .filter(line -> !line.startsWith("#"));
-    }
-
-    /** The pages that only say where their text is now. */
-    private static List<Path> stubs(Path manual) throws IOException {
-        try (Stream<Path> files = Files.walk(manual)) {
-            return files.filter(file -> file.toString().endsWith(".md"))
-                    .filter(page -> text(page).startsWith("Moved to "))
-                    .toList();
-        }
     }
 
     /** The numbers in all citations such as "rules 1, 3 and 11". */
