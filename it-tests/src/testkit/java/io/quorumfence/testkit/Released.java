@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Files that the released version wrote. The README beside them says how they were made. */
+/** Files that releases wrote. The README beside them says how they were made. */
 public final class Released {
     private Released() {}
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The coordinator sends byte for byte what the released one did, and understands the released agent's responses. */
+/** The coordinator sends byte for byte what 0.6.0 did, and understands the responses of that release's agent. */
 class ReleasedAgentTest {
     private static final VmId VM = new VmId(new UUID(1, 2));
     private static final HostId H1 = new HostId("h1");
@@ -78,7 +78,10 @@ class ReleasedAgentTest {
                         new ConfirmAnswer(H1, "", ""),
                         new ClassAnswer(200, "", "", "leaving", List.of("h2")),
                         new MemberAnswer(200, "", "", "expected", 3),
-                        new MemberAnswer(200, "", "", "removed", 3));
+                        new MemberAnswer(200, "", "", "removed", 3),
+                        HoldAnswer.ACCEPTED,
+                        new ConfirmAnswer(H1, "", ""),
+                        new TrustAnswer(H1, true, "", ""));
     }
 
     private void callAll(HttpAgentCalls calls, AgentAddress agent) {
@@ -100,6 +103,9 @@ class ReleasedAgentTest {
         call(() -> calls.vmClass(agent, VM, "protected", "ops", "in use"));
         call(() -> calls.member(agent, new MemberWish(H2, true, false, "ops", "new")));
         call(() -> calls.member(agent, new MemberWish(H2, false, true, "ops", "sold")));
+        call(() -> calls.hold(agent, 90_000, "ops"));
+        call(() -> calls.fence(agent, H2, "ops", "no agent"));
+        call(() -> calls.trustDevices(agent, H2, "ops", "new BMC"));
     }
 
     private <T> void call(Supplier<Future<T>> call) {

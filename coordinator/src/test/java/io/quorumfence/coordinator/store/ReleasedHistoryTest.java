@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReleasedHistoryTest {
     @ParameterizedTest
-    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0", "3d5ff5e7"})
+    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0", "3d5ff5e7", "77855833"})
     void aLaterReleasesDatabaseKeepsTheStoryOfItsFailover(String release, @TempDir Path directory) throws IOException {
         Released.unpack(release + ".zip", directory);
 
@@ -66,6 +66,19 @@ class ReleasedHistoryTest {
                     .extracting(
                             kept -> ((Verdict.Allow) kept.verdict()).permit().id())
                     .isEqualTo(2L);
+        } finally {
+            history.close();
+        }
+    }
+
+    @Test
+    void theHistoryOf060KeepsWhoAskedForAnIntent(@TempDir Path directory) throws IOException {
+        Released.unpack("77855833.zip", directory);
+        SqliteHistory history = SqliteHistory.open(directory.resolve("history.db"), 100, 30_000);
+        try {
+            assertThat(Waits.on(history.events(new EventLog.Filter(null, null, null, null, 0, Long.MAX_VALUE), 100)))
+                    .extracting(row -> row.getString("text"))
+                    .contains("anna asked to stop it.", "bob asked to shut it down.");
         } finally {
             history.close();
         }

@@ -20,7 +20,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Given the released coordinator's requests, the agent answers byte for byte as the released agent did. */
+/** Given the requests of a coordinator of 0.6.0, the agent answers byte for byte as that release did. */
 class ReleasedCoordinatorTest {
     private static final VmId VM = new VmId(new UUID(1, 2));
     private static final HostId H1 = new HostId("h1");
@@ -65,6 +65,12 @@ class ReleasedCoordinatorTest {
             return new ReplyCommand.ReplyClass(id, VM, asked.ignore() ? "ignore" : "leaving", List.of(H2));
         } else if (request instanceof RequestObservation.MemberAsked asked) {
             return new ReplyCommand.ReplyMember(id, asked.host(), asked.off() ? "removed" : "expected", 3);
+        } else if (request instanceof RequestObservation.HoldAsked) {
+            return new ReplyCommand.ReplyHold(id);
+        } else if (request instanceof RequestObservation.FenceAsked asked) {
+            return new ReplyCommand.ReplyConfirmed(id, asked.host(), BOOT);
+        } else if (request instanceof RequestObservation.DeviceTrustAsked asked) {
+            return new ReplyCommand.ReplyDeviceTrust(id, asked.host(), true);
         }
         return new ReplyCommand.ReplyReleased(id, H1);
     }

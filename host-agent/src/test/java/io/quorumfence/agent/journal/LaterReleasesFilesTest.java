@@ -24,7 +24,7 @@ class LaterReleasesFilesTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0", "3d5ff5e7"})
+    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0", "3d5ff5e7", "77855833"})
     void everyLineOfTheJournalIsUnderstood(String release) throws IOException {
         Released.unpack(release + ".zip", directory);
         List<JournalLine> lines = new ArrayList<>();
@@ -44,7 +44,7 @@ class LaterReleasesFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0", "3d5ff5e7"})
+    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0", "3d5ff5e7", "77855833"})
     void everyBlockOfTheStorageVerifies(String release) throws IOException {
         System.setProperty(
                 "qf.native", Path.of("target/native").toAbsolutePath().toString());

@@ -4,22 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.testkit.Released;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReleasedJournalTest {
-    /** Its proof and its other texts are worded differently today. */
-    @Test
-    void aReleasedFailoverReplaysWithTheSameDecisions(@TempDir Path directory) throws IOException {
-        Released.unpack("journal.zip", directory);
+    @ParameterizedTest(name = "from a snapshot: {0}")
+    @CsvSource({"false, 13", "true, 9"})
+    void theRotatedJournalOfTheLastReleaseReplaysAlike(boolean fromSnapshot, long decisions, @TempDir Path directory)
+            throws IOException {
+        Released.unpack("77855833.zip", directory);
+        Path journal = directory.resolve("journal");
+        if (fromSnapshot) {
+            Files.delete(journal.resolve("journal-0000000000000000001.jsonl"));
+        }
 
-        Replay.Report report = Replay.of(directory, decision -> {});
+        Replay.Report report = Replay.of(journal, decision -> {});
 
         assertThat(report.difference()).isEmpty();
-        assertThat(report.decisions()).isEqualTo(12);
+        assertThat(report.end()).isEmpty();
+        assertThat(report.processes()).isOne();
+        assertThat(report.decisions()).isEqualTo(decisions);
     }
 
     @Test

@@ -24,7 +24,8 @@ class ReleasedRunStateTest {
         "6c12e481, 268e1a80-cee0-47ab-986f-62b262722af5",
         "9a985148, fbefcd10-662a-426e-b8de-2a3310e80ea1",
         "fe2305f0, 17a7bbf2-e4c9-4f6a-a285-ed42fc88627b",
-        "3d5ff5e7, 6de4f067-6c95-4188-8b4a-2ac12801e778"
+        "3d5ff5e7, 6de4f067-6c95-4188-8b4a-2ac12801e778",
+        "77855833, 01bdf2bd-1ff2-47b5-a759-44798256b0b0"
     })
     void aLaterReleasesStateKeepsIncarnationPromisesAndRecord(
             String release, UUID boot, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
