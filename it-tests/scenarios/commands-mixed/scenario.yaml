@@ -1,5 +1,5 @@
 tier: nightly
-version: 3d5ff5e7
+version: 77855833
 coordinators: 2
 profile: normal
 recovery: restart

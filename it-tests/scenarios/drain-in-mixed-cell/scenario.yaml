@@ -1,7 +1,7 @@
-tier: extended
+tier: nightly
 hosts: 2
 profile: normal
-version: fe2305f0
+version: 77855833
 recovery: {mode: restart, migrationTransport: tls, returnVms: never}
 settings: {hook: {mode: enforce}}
 vms: [{name: v1, on: h1}]

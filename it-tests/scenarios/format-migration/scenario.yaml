@@ -1,15 +1,13 @@
 tier: nightly
-version: released
+version: 77855833
+storage-format: 1
 hosts: 3
 storages: 3
 profile: normal
 settings: {hook: {mode: enforce, deadline: 10s}}
 vms: [{name: v1, on: h1}, {name: v2}]
 steps:
-  - upgrade-agent: h1
-  - await: {sees: {host: all, of: all}, within: 60s}
-  - migrate-storages: {on: h1, refused: "hosts [h2, h3] last ran an agent that cannot read format 2"}
-  - upgrade-agent: [h2, h3]
+  - upgrade-agent: all
   - await: {sees: {host: all, of: all}, within: 90s}
   - wait: 3s
 

@@ -16,7 +16,7 @@ steps:
   - await: {claim: {suspect: h1, stage: CLAIMED}, within: 10s}
   - hold: {process: {vm: v1, on: h1}, for: 1s}
   - shell: {on: h1, run: "timeout 10 sh -c 'until [ -e /run/helper-missed ]; do sleep 0.05; done'"}
-  - fence-helper: {host: h1, is: old}
+  - fence-helper: {host: h1, is: refusing}
   - ask: {vm: v1, lastHost: h1, destination: h2, wait: 20s}
   - await: {writing: {vm: v1, on: h2}, within: 30s}
 expect:

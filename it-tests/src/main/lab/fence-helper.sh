@@ -1,16 +1,7 @@
 #!/bin/sh
 # The forced command of a lab host whose fence helper is not as it should be.
-#   fence-helper.sh missing|old|killed HELPER
+#   fence-helper.sh missing|refusing|killed HELPER
 helper=$2
-
-# Stands in for the helper of a release that did not know keep= yet, and took nothing behind vms=.
-old() {
-    IFS= read -r line
-    case $line in
-        *" vms="*" "*) echo "qf-fence-helper: there is more behind vms=" >&2 && exit 64 ;;
-        *) echo "$line" | "$helper" ;;
-    esac
-}
 
 # The first one is killed when it has ended the VMs and has not said so: it writes into a pipe that is full. Those after
 # it are left alone.
@@ -31,6 +22,6 @@ killed() {
 
 case $1 in
     missing) touch /run/helper-missed && exec "$helper.missing" ;;
-    old) old ;;
+    refusing) read -r _; echo "qf-fence-helper: there is more behind vms=" >&2; exit 64 ;;
     killed) killed ;;
 esac

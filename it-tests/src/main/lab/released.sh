@@ -12,12 +12,11 @@ git -C "$checkout" cat-file -e "$RELEASE^{commit}" 2>/dev/null || {
     echo "commit $RELEASE is not in this checkout; fetch the whole history (git fetch --unshallow)" >&2
     exit 1
 }
-# Not in place, because releases up to 0.4 do not build below a path with spaces.
+# Not in place, so that an interrupted build leaves nothing half done.
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/tree"
 git -C "$checkout" archive "$RELEASE" | tar -x -C "$work/tree"
-cp "$checkout/.mvn/jvm.config" "$work/tree/.mvn" # the early releases lack the options for a short-lived JVM
 (cd "$work/tree" && mvn -B -q -ntp -Dquick -Dmaven.test.skip=true -pl host-agent,coordinator -am package 9>&-) >&2
 rm -rf "$out"
 mv "$work/tree" "$out"

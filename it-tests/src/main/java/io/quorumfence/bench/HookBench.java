@@ -12,11 +12,9 @@ import io.quorumfence.lab.watch.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -79,7 +77,7 @@ final class HookBench implements Callable<Integer> {
         figures.put("bench", "hook");
         figures.put("starts", starts);
         Series current;
-        try (LiveCell cell = boot(Set.of())) {
+        try (LiveCell cell = boot(plan())) {
             prepare(cell);
             current = measure(cell, "small");
             figures.putAll(current.figures());
@@ -92,8 +90,7 @@ final class HookBench implements Callable<Integer> {
             }
         }
         if (release != null) {
-            LabPlan.Option option = Objects.requireNonNull(LabPlan.RELEASES.get(release));
-            try (LiveCell cell = boot(EnumSet.of(LabPlan.Option.RELEASED, option))) {
+            try (LiveCell cell = boot(plan().beginningOn(release))) {
                 prepare(cell);
                 Series released = measure(cell, "small");
                 figures.put("release", release);
@@ -113,15 +110,13 @@ final class HookBench implements Callable<Integer> {
         if (catalogVms < 0 || catalogVms > 10_000) {
             throw new IllegalArgumentException("--catalog must be from 0 to 10000");
         }
-        // The first release has no catalog.
-        if (release != null
-                && LabPlan.RELEASES.getOrDefault(release, LabPlan.Option.RELEASED) == LabPlan.Option.RELEASED) {
-            throw new IllegalArgumentException("--against must be a release with recovery, such as 9a985148");
+        if (release != null && !LabPlan.RELEASES.contains(release)) {
+            throw new IllegalArgumentException("--against must be one of " + LabPlan.RELEASES);
         }
     }
 
-    private static LiveCell boot(Set<LabPlan.Option> options) {
-        LabPlan plan = new LabPlan(
+    private static LabPlan plan() {
+        return new LabPlan(
                 Labs.freshId(),
                 3,
                 LabPlan.directories(3),
@@ -135,7 +130,10 @@ final class HookBench implements Callable<Integer> {
                 true,
                 0,
                 Map.of("mode", "manual"),
-                options);
+                Set.of());
+    }
+
+    private static LiveCell boot(LabPlan plan) {
         return LiveCell.boot(plan, Checkout.find().withPackagedJvm(), new Timeline(), System.err::println);
     }
 

@@ -31,7 +31,7 @@ final class PlacementBench implements Callable<Integer> {
      */
     private static final List<Integer> FREE_GIB = List.of(64, 9, 7);
 
-    @Option(names = "--against", paramLabel = "DIR", required = true, description = "A built checkout of 0.4 or later")
+    @Option(names = "--against", paramLabel = "DIR", required = true, description = "Another built checkout")
     private Path against = Path.of("");
 
     private record Round(double msPerPlan, int stranded) {}

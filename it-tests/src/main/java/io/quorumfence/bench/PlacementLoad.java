@@ -24,7 +24,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A planner before a large cell. It uses only released classes, so that it also runs on those of an earlier build. */
+/** A planner before a large cell. It also runs on the classes of another build, if their signatures fit. */
 final class PlacementLoad implements IntSupplier {
     private static final UUID BOOT = new UUID(0, 1);
 

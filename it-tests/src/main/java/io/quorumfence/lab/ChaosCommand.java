@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -104,8 +103,8 @@ final class ChaosCommand implements Callable<Integer> {
         if (commands && freeze) {
             throw new LabException("--commands does not go with --freeze");
         }
-        if (release != null && !(commands && LabPlan.RELEASES.containsKey(release))) {
-            throw new LabException("--release needs --commands and one of " + new TreeSet<>(LabPlan.RELEASES.keySet()));
+        if (release != null && !(commands && LabPlan.RELEASES.contains(release))) {
+            throw new LabException("--release needs --commands and one of " + LabPlan.RELEASES);
         }
         return commands ? new CommandCampaign(seed, hosts, minutes) : new ChaosCampaign(seed, hosts, minutes, freeze);
     }

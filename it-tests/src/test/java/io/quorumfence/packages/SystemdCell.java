@@ -35,7 +35,7 @@ final class SystemdCell implements AutoCloseable {
     static final String AGENT =
             "capacity: 8\nagent: {profile: patient, watchdog: {kind: fifo-lab, device: /dev/qf-watchdog}}\n";
 
-    private static final String RELEASE = "3d5ff5e7";
+    private static final String RELEASE = "77855833";
     private static final Path HOME = Checkout.find().home();
     private static final Path BASE = Path.of("/var/tmp/qf-systemd");
     private static final Duration BUILD = Duration.ofMinutes(20);

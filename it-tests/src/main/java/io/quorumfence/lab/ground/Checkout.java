@@ -63,28 +63,31 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
 
     /** The build that a lab of this plan begins on. */
     Checkout firstBuildOf(LabPlan plan) {
-        return plan.has(LabPlan.Option.RELEASED) ? release(plan) : this;
+        return plan.release().map(this::release).orElse(this);
     }
 
-    private Checkout release(LabPlan plan) {
-        return new Checkout(home.resolve("target/released-" + commitOf(plan)), true, packagedJvm);
+    private Checkout release(String commit) {
+        return new Checkout(home.resolve("target/released-" + commit), true, packagedJvm);
     }
 
-    private static String commitOf(LabPlan plan) {
-        return plan.release().orElseThrow();
-    }
-
-    /** The build that a cell of this plan begins on. A released one is built first, unless an earlier run has. */
+    /** The same, ready to run. */
     public Checkout builtFor(LabPlan plan) {
-        if (plan.has(LabPlan.Option.RELEASED)) {
-            buildRelease(plan);
-        }
-        return firstBuildOf(plan);
+        return built(plan.release());
     }
 
-    /** Builds the plan's released version, unless an earlier run has. */
-    void buildRelease(LabPlan plan) {
-        Command.of("bash", scripts().resolve("released.sh"), home, release(plan).home(), commitOf(plan))
+    /** This build, or the release with that commit, which is built unless an earlier run has done so. */
+    Checkout built(Optional<String> commit) {
+        commit.ifPresent(this::buildRelease);
+        return commit.map(this::release).orElse(this);
+    }
+
+    private void buildRelease(String commit) {
+        Command.of(
+                        "bash",
+                        scripts().resolve("released.sh"),
+                        home,
+                        release(commit).home(),
+                        commit)
                 .within(Duration.ofMinutes(20))
                 .check("cannot build the released version");
     }

@@ -7,11 +7,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Puts a build of the product on a lab host, as its package would. It stays across reboots. */
 final class HostInstall {
     private static final Duration HAND_OVER = Duration.ofSeconds(90);
+    private static final Pattern HELPER = Pattern.compile("[^'\"]*/qf-fence-helper");
 
     private HostInstall() {}
 
@@ -32,31 +35,18 @@ final class HostInstall {
     }
 
     /** Returns when only the new keeper runs. */
-    static void upgrade(Box box, Checkout from, Checkout to) {
-        replace(box, from, to);
+    static void upgrade(Box box, Checkout to) {
+        replace(box, to);
         LabBoot.until(() -> runsKeeperOf(box, to), HAND_OVER, box.name() + " keeps its old keeper");
     }
 
-    /** Returns when the release's keeper has taken over, or an armed host's keeper has refused it and still runs. */
-    static void downgrade(Box box, Checkout from, Checkout to) {
-        replace(box, from, to);
-        Command refusal = Command.of(
-                "grep", "-q", "the running keeper did not let go", box.logs().resolve("agent.log"));
-        LabBoot.until(
-                () -> runsKeeperOf(box, refusal.run().code() == 0 ? from : to),
-                HAND_OVER,
-                "the keeper of " + box.name() + " neither hands over nor refuses");
-    }
-
     /** Follows the install guide: other programs, a check, a restart. */
-    private static void replace(Box box, Checkout from, Checkout to) {
+    private static void replace(Box box, Checkout to) {
         Path keys = box.disk("etc-ssh").resolve("authorized_keys");
         try {
-            String old = Files.readString(keys);
-            Files.writeString(
-                    keys,
-                    old.replace(
-                            from.hostPrograms().toString(), to.hostPrograms().toString()));
+            String helper = Matcher.quoteReplacement(
+                    to.hostPrograms().resolve("qf-fence-helper").toString());
+            Files.writeString(keys, HELPER.matcher(Files.readString(keys)).replaceAll(helper));
         } catch (IOException e) {
             throw new LabException("cannot replace the fence helper of " + box.name() + ": " + e.getMessage(), e);
         }

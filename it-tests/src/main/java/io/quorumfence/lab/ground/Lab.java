@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -95,21 +96,17 @@ public final class Lab implements Ground {
         return checkout.firstBuildOf(plan);
     }
 
-    /** Returns when agent and keeper are of the next version. After the released one, that is this build. */
-    public void upgradeAgent(String host) {
-        if (plan.has(LabPlan.Option.RELEASED)) {
-            HostInstall.upgrade(box(host), firstBuild(), checkout);
+    /**
+     * Returns when agent and keeper have been replaced.
+     *
+     * @param release its commit; empty for this build
+     */
+    public void upgradeAgent(String host, Optional<String> release) {
+        if (plan.release().isPresent() || release.isPresent()) {
+            HostInstall.upgrade(box(host), checkout.built(release));
         } else {
             box(host).upgradeAgent();
         }
-    }
-
-    /** Returns to the release that the lab began with. An armed host keeps its keeper. */
-    public void downgradeAgent(String host) {
-        if (!plan.has(LabPlan.Option.RELEASED)) {
-            throw new LabException("downgrade-agent needs a scenario with a released version");
-        }
-        HostInstall.downgrade(box(host), checkout, firstBuild());
     }
 
     public ManagementServer managementServer() {

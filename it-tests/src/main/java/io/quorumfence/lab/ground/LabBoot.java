@@ -32,9 +32,7 @@ public final class LabBoot {
     /** Everything up to agents that were started; whether they joined is for the caller to see. */
     public Lab up() {
         checkout.requireLab(plan.agents());
-        if (plan.has(LabPlan.Option.RELEASED)) {
-            checkout.buildRelease(plan);
-        }
+        checkout.builtFor(plan);
         together(List.of(checkout.agentClasses()::update, checkout.coordinatorClasses()::update));
         LabFiles files = new LabFiles(plan, checkout, dir, cgroup);
         files.writeIdentity();
@@ -118,6 +116,7 @@ public final class LabBoot {
         box.inside(lab.firstBuild()
                         .agentCommand("storage-init", "--capacity", capacity, "--config", "/etc/quorumfence/agent.yaml")
                         .toArray())
+                .with("--format", plan.has(LabPlan.Option.FORMAT_1) ? "1" : "2")
                 .within(Duration.ofSeconds(40))
                 .check("storage-init on " + box.name());
         progress.accept("quorum storages are formatted");

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param newcomers how many of the hosts, the last ones, are not in the cell yet
  * @param recovery the section of that name in coordinator.yaml; empty for none
  * @param uuids of the VMs that bring their own, by name
+ * @param commit of the release that hosts and coordinators begin on, and that formats the storages; null for this build
  */
 public record LabPlan(
         String id,
@@ -37,21 +38,12 @@ public record LabPlan(
         int newcomers,
         Map<String, Object> recovery,
         Set<Option> options,
-        Map<String, String> uuids) {
+        Map<String, String> uuids,
+        @Nullable String commit) {
     public static final Map<String, Object> RESTART = Map.of("mode", "restart");
 
-    /** The option that selects each release, by its commit. */
-    public static final Map<String, Option> RELEASES = Map.of(
-            "dbade882",
-            Option.RELEASED,
-            "6c12e481",
-            Option.LATEST_RELEASE,
-            "9a985148",
-            Option.THIRD_RELEASE,
-            "fe2305f0",
-            Option.FOURTH_RELEASE,
-            "3d5ff5e7",
-            Option.FIFTH_RELEASE);
+    /** The commits that the lab can run: the release 0.6.0, and 0.5.0 as an agent that is too old. */
+    public static final List<String> RELEASES = List.of("77855833", "3d5ff5e7");
 
     /** Departures from the ordinary lab. */
     public enum Option {
@@ -59,16 +51,8 @@ public record LabPlan(
         RBD_DISKS,
         /** VM disks are on an NFS server, with qemu's image lock. libvirt and VMs run in a machine inside each host. */
         NFS_DISKS,
-        /** Hosts and coordinators begin on the first release, which also formats the storages. */
-        RELEASED,
-        /** With {@link #RELEASED}: on the second release instead, which scenarios call latest-release. */
-        LATEST_RELEASE,
-        /** With {@link #RELEASED}: on the third release instead. */
-        THIRD_RELEASE,
-        /** With {@link #RELEASED}: on the fourth release instead. */
-        FOURTH_RELEASE,
-        /** With {@link #RELEASED}: on the fifth release instead. */
-        FIFTH_RELEASE,
+        /** The storages have format 1, as in a cell that has never migrated them. */
+        FORMAT_1,
         /** With {@link #RBD_DISKS}: images have the exclusive lock, and qemu logs in with a secret of libvirt. */
         RBD_LOCKS,
         /** Ceph's monitors and OSDs run on the first three hosts. */
@@ -110,7 +94,8 @@ public record LabPlan(
                 newcomers,
                 recovery,
                 options,
-                Map.of());
+                Map.of(),
+                null);
     }
 
     /** Without automatic recovery. */
@@ -223,14 +208,6 @@ public record LabPlan(
                 .toList();
     }
 
-    /** The commit of the release that the lab begins on; empty for this build. */
-    public Optional<String> release() {
-        return RELEASES.entrySet().stream()
-                .filter(release -> has(release.getValue()))
-                .max(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey);
-    }
-
     public boolean has(Option option) {
         return options.contains(option);
     }
@@ -245,10 +222,11 @@ public record LabPlan(
     }
 
     public LabPlan with(Map<String, Object> section, Set<Option> chosen) {
-        return with(section, chosen, uuids);
+        return with(section, chosen, uuids, release());
     }
 
-    public LabPlan with(Map<String, Object> section, Set<Option> chosen, Map<String, String> ownUuids) {
+    public LabPlan with(
+            Map<String, Object> section, Set<Option> chosen, Map<String, String> ownUuids, Optional<String> release) {
         return new LabPlan(
                 id,
                 hostCount,
@@ -264,7 +242,16 @@ public record LabPlan(
                 newcomers,
                 Map.copyOf(section),
                 Set.copyOf(chosen),
-                ownUuids);
+                ownUuids,
+                release.orElse(null));
+    }
+
+    public LabPlan beginningOn(String release) {
+        return with(recovery, options, uuids, Optional.of(release));
+    }
+
+    public Optional<String> release() {
+        return Optional.ofNullable(commit);
     }
 
     /** The cell's entry in coordinator.yaml. The lab's libvirt daemons use plain TCP, and its disks FUSE. */

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** Reads a scenario's folder. Whatever it does not understand it refuses, with file and line. */
@@ -83,7 +82,7 @@ final class ScenarioReader {
                 keys.duration("boot-delay", Duration.ofSeconds(1)),
                 keys.flag("agents", true),
                 keys.number("newcomers", 0));
-        LabPlan whole = plan.with(recovery(keys), options(keys), listed.uuids());
+        LabPlan whole = plan.with(recovery(keys), options(keys), listed.uuids(), release(keys, "version"));
         List<Step> steps = keys.need("steps").items().stream()
                 .map(item -> step(item, cast))
                 .toList();
@@ -140,17 +139,17 @@ final class ScenarioReader {
                         }
                     });
         }
-        List<String> versions = new ArrayList<>(List.of("current", "released", "latest-release"));
-        versions.addAll(new TreeSet<>(LabPlan.RELEASES.keySet()));
-        String version = scenario.oneOf("version", versions, "current");
-        Optional.ofNullable(LabPlan.RELEASES.get(version)).ifPresent(options::add);
-        if (!version.equals("current")) {
-            options.add(LabPlan.Option.RELEASED);
-        }
-        if (version.equals("latest-release")) {
-            options.add(LabPlan.Option.LATEST_RELEASE);
+        if (scenario.oneOf("storage-format", List.of("1", "2"), "2").equals("1")) {
+            options.add(LabPlan.Option.FORMAT_1);
         }
         return options;
+    }
+
+    /** The commit of the release that a key names; empty for this build. */
+    static Optional<String> release(Keys keys, String key) {
+        List<String> versions = new ArrayList<>(List.of("current"));
+        versions.addAll(LabPlan.RELEASES);
+        return Optional.of(keys.oneOf(key, versions, "current")).filter(LabPlan.RELEASES::contains);
     }
 
     private static List<Storage> storages(Yaml value) {

@@ -8,7 +8,6 @@ import io.quorumfence.check.Judge;
 import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.LabException;
-import io.quorumfence.lab.ground.LabPlan;
 import io.quorumfence.lab.report.Measures;
 import io.quorumfence.lab.report.ReportFolder;
 import io.quorumfence.lab.report.RunResult;
@@ -100,7 +99,8 @@ final class ScenarioRun {
                 failures.add(name + " is violated: " + finding.why());
             }
         });
-        JournalReplay.Outcome replay = JournalReplay.of(report, !scenario.plan().has(LabPlan.Option.RELEASED));
+        JournalReplay.Outcome replay =
+                JournalReplay.of(report, scenario.plan().release().isEmpty());
         timeline.note(
                 "lab",
                 "",

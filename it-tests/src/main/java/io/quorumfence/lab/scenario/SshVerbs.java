@@ -14,7 +14,7 @@ import java.util.Map;
 /** What a sibling meets on a suspect that it comes to by ssh. */
 final class SshVerbs {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final List<String> HELPERS = List.of("missing", "old", "killed");
+    private static final List<String> HELPERS = List.of("missing", "refusing", "killed");
 
     private SshVerbs() {}
 

@@ -3,13 +3,11 @@ package io.quorumfence.lab.scenario;
 import io.quorumfence.lab.ground.Box;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
-import io.quorumfence.lab.ground.Lab;
 import io.quorumfence.lab.ground.LabException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /** A host that is short of something, and one whose agent is upgraded. */
 final class StrainVerbs {
@@ -19,8 +17,7 @@ final class StrainVerbs {
 
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("strain", StrainVerbs::strain);
-        verbs.put("upgrade-agent", replace("upgrade-agent", Lab::upgradeAgent));
-        verbs.put("downgrade-agent", replace("downgrade-agent", Lab::downgradeAgent));
+        verbs.put("upgrade-agent", StrainVerbs::upgrade);
         verbs.put("migrate-storages", StrainVerbs::migrate);
     }
 
@@ -46,11 +43,9 @@ final class StrainVerbs {
         };
     }
 
-    private static Verb replace(String verb, BiConsumer<Lab, String> how) {
-        return (value, cast) -> replace(value.keys(verb, "host"), cast, how);
-    }
-
-    private static Action replace(Keys keys, Cast cast, BiConsumer<Lab, String> how) {
+    private static Action upgrade(Yaml value, Cast cast) {
+        Keys keys = value.keys("upgrade-agent", "host");
+        Optional<String> release = ScenarioReader.release(keys, "to");
         List<String> hosts = cast.hosts(keys.need("host"));
         Duration after = keys.duration("after", Duration.ZERO);
         keys.end();
@@ -59,7 +54,7 @@ final class StrainVerbs {
             for (String host : hosts) {
                 Box box = stage.cell().lab().box(host);
                 box.delayNextAgent(after);
-                how.accept(stage.cell().lab(), host);
+                stage.cell().lab().upgradeAgent(host, release);
             }
             return at;
         };

@@ -126,7 +126,7 @@ class CommandChecksTest {
     @Test
     void theRunnerReadsTheScenarioForARelease(@TempDir Path folder) throws IOException {
         Files.writeString(
-                folder.resolve("scenario.yaml"), "version: 9a985148\n" + new CommandCampaign(1, 3, 0).scenario());
+                folder.resolve("scenario.yaml"), "version: 77855833\n" + new CommandCampaign(1, 3, 0).scenario());
         assertThat(ScenarioRunner.names(List.of(folder))).hasSize(1);
     }
 }

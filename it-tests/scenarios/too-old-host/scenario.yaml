@@ -1,0 +1,42 @@
+tier: nightly
+version: 3d5ff5e7
+recovery: restart
+settings: {hook: {mode: enforce}}
+vms: [{name: v1}]
+steps:
+  - shut-down: h3
+  - upgrade-agent: {host: h1, to: 77855833}
+  - await: {phase: {host: h1, is: JOINED}, within: 60s}
+  - upgrade-agent: {host: h2, to: 77855833}
+  - await: {phase: {host: h2, is: JOINED}, within: 60s}
+  - upgrade-agent: h1
+  - await: {phase: {host: h1, is: JOINED}, within: 60s}
+  - upgrade-agent: h2
+  - await: {phase: {host: h2, is: JOINED}, within: 60s}
+  - stop-coordinator: 1
+  - start-coordinator: 1
+
+  - power-on: h3
+  - await: {phase: {host: h3, is: JOINED}, within: 90s}
+  - await: {sees: {host: all, of: all}, within: 60s}
+  - virsh: {on: h3, vm: v1, say: "create {xml}"}
+  - await: {writing: {vm: v1, on: h3}, within: 60s}
+  - await: {armed: h3, within: 60s}
+  - shell: {on: h1, run: qf-agent --check, ends: 78, mentions: [the agent on h3 is older than 0.6]}
+  - qf: {say: status -o json, ends: 1, mentions: [agent-too-old], within: 30s}
+  - virsh: {on: h1, vm: v1, say: "create {xml}", refused: vm-seen-elsewhere}
+
+  # Its heartbeats on the storage count, for longer than a proof by time would take.
+  - cut: {host: h3}
+  - hold: {writing: {vm: v1, on: h3}, for: 20s}
+  - hold: {no-claim: h3, for: 1s}
+
+  - power-off: h3
+  - await: {claim: {suspect: h3, stage: PROVEN}, within: 60s}
+  - hold: {no-process: {vm: v1, on: [h1, h2]}, for: 10s}
+expect:
+  fenced: h3
+  self-fenced: none
+  resets: none
+  writers: {v1: [h3]}
+  invariants: {I1: ok}
