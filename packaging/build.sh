@@ -54,7 +54,6 @@ begin() { # PACKAGE
   # The manual, and the files that it links to at the paths that they have in the repository.
   (cd "$home" && cp -r --parents {README,ARCHITECTURE,CONTRIBUTING,SECURITY,STYLE}.md docs bench/README.md \
     conf/{agent,coordinator}.yaml conf/{grafana,prometheus} coordinator/src/main/resources/openapi.yaml "$documents")
-  bash "$here/stubs.sh" "$documents/docs"
   {
     printf 'Quorumfence\n\nCopyright (c) %s the authors of Quorumfence\nLicense: Apache-2.0\n' \
       "$(date -d "@$SOURCE_DATE_EPOCH" +%Y)"
@@ -93,6 +92,7 @@ finish() { # [FURTHER-PROGRAM]...
   sed -e "s/@VERSION@/$version/" -e "s/@SIZE@/$size/" -e "s/@ARCHITECTURE@/$(dpkg --print-architecture)/" \
     "$scripts/control" >"$root/DEBIAN/control"
   install -m 755 "$scripts"/p* "$root/DEBIAN"
+  [ "$package" = quorumfence-integrations ] || install -m 755 "$here/preinst" "$root/DEBIAN"
   # Almost all of it are jars, which are compressed already.
   dpkg-deb --root-owner-group -Zgzip -z1 --build "$root" "$out" >/dev/null
   [ "$format" = rpm ] || return 0

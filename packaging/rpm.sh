@@ -41,6 +41,10 @@ spec() {
   sed -n -e 's/^ \.$//p' -e 's/^ //p' "$top/DEBIAN/control"
   # shellcheck disable=SC2016 # for the shell of the scriptlet
   {
+    scriptlet pre preinst 'set -- upgrade'
+    # The group must exist before the file is unpacked.
+    [ ! -e "$root/usr/libexec/quorumfence/qf-fence-shell" ] ||
+      echo 'getent group quorumfence-fence >/dev/null || groupadd --system quorumfence-fence'
     scriptlet post postinst 'if [ "$1" = 1 ]; then set -- configure ""; else set -- configure upgrade; fi'
     scriptlet preun prerm 'if [ "$1" = 0 ]; then set -- remove; else set -- upgrade; fi'
     scriptlet postun postrm 'set -- remove'

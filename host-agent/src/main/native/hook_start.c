@@ -8,8 +8,6 @@
 
 #include "descriptors.h"
 
-static const char not_understood[] = "refuse not-understood";
-
 void refuse(struct outcome *outcome, const char *text) {
     (void)snprintf(outcome->text, sizeof outcome->text, "%s", text);
     outcome->allowed = false;
@@ -58,25 +56,19 @@ static void refuse_unanswered(struct outcome *outcome, const char *why) {
     refuse(outcome, text);
 }
 
-/* An older agent does not know the word "patient", and is asked again without it. */
 static uint64_t ask(const struct hook_conf *conf, const char *question, bool incoming, struct outcome *outcome) {
     char line[200];
     char answer[ANSWER_CHARS];
     const char *why = "";
     int64_t since_ns = outcome->since_ns - AFTER_NS;
     (void)snprintf(line, sizeof line, "%s patient\n", question);
-    bool answered = agent_await(conf, line, since_ns, &outcome->wait_ms, answer, sizeof answer, &why);
-    if (answered && strncmp(answer, not_understood, sizeof not_understood - 1) == 0) {
-        (void)snprintf(line, sizeof line, "%s\n", question);
-        answered = agent_await(conf, line, since_ns, &outcome->wait_ms, answer, sizeof answer, &why);
-    }
-    if (answered)
+    if (agent_await(conf, line, since_ns, &outcome->wait_ms, answer, sizeof answer, &why))
         return read_answer(conf, answer, incoming, outcome);
     refuse_unanswered(outcome, why);
     return 0;
 }
 
-/* Whether no other VM uses this one's disks. An older agent does not compare disks. */
+/* Whether no other VM uses this one's disks. */
 static bool disks_are_free(const struct hook_conf *conf, bool incoming, struct outcome *outcome) {
     char line[160];
     char answer[ANSWER_CHARS];
@@ -86,7 +78,7 @@ static bool disks_are_free(const struct hook_conf *conf, bool incoming, struct o
     (void)snprintf(line, sizeof line, "disks v1 vm=%s incoming=%d\n", outcome->uuid, incoming ? 1 : 0);
     if (!agent_ask(conf, line, deadline_of(outcome), answer, sizeof answer, &why))
         refuse_unanswered(outcome, why);
-    else if (strcmp(answer, "free") == 0 || strncmp(answer, not_understood, sizeof not_understood - 1) == 0)
+    else if (strcmp(answer, "free") == 0)
         return true;
     else
         (void)read_answer(conf, answer, false, outcome);

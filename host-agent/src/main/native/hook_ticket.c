@@ -23,7 +23,7 @@
 #include "rawclock.h"
 
 #define VALID_NS (30 * QF_NS_PER_S)
-/* An older hook takes a ticket for a reservation. Those have up to 18 digits, and never get this large. */
+/* A mark holds a ticket or a reservation. Both have up to 18 digits, and no reservation gets this large. */
 #define LEAST_TICKET UINT64_C(100000000000000000)
 
 /* Relative to the run directory, whose own path may fill a socket's address. */

@@ -48,7 +48,7 @@ class MigrationScriptTest {
 
     @Test
     void onlyTheProxyRestartsAndNothingStaysAfterwards() {
-        assertThat(host.check("qf-migration enable; qf-migration survey; cat /run/calls;"
+        assertThat(host.check("qf-migration enable 192.0.2.1 h1=192.0.2.1; qf-migration survey; cat /run/calls;"
                         + " stat -Lc %a:%g /etc/pki/qemu/server-key.pem"))
                 .contains("migration listening", "enable virtproxyd-tls.socket", "restart virtproxyd", "640:108")
                 .doesNotContain("libvirtd", "restart virtqemud", "foreign");
@@ -56,7 +56,7 @@ class MigrationScriptTest {
     }
 
     @Test
-    void theSocketGetsTheGivenAddressesAndLosesThemToAnEarlierRelease() {
+    void theSocketGetsTheGivenAddresses() {
         String arguments = "192.0.2.1,2001:db8::1 h1=192.0.2.1,2001:db8::1 h2=192.0.2.2";
         String file = "/etc/systemd/system/virtproxyd-tls.socket.d/quorumfence.conf";
         assertThat(host.check("qf-migration enable " + arguments + "; qf-migration survey; cat " + file))
@@ -70,13 +70,13 @@ class MigrationScriptTest {
                         IPAddressAllow=192.0.2.1 2001:db8::1
                         IPAddressAllow=192.0.2.2
                         """);
-        host.check("qf-migration enable; test ! -e " + file);
+        assertThat(host.check("! qf-migration enable; test -e " + file)).contains("needs the addresses");
         host.check("qf-migration enable " + arguments + "; qf-migration disable; test ! -e " + file);
     }
 
     @Test
     void aDaemonThatFailsWithTlsIsStartedWithoutIt() {
-        assertThat(host.check("touch /run/broken; ! qf-migration enable; cat /run/calls"))
+        assertThat(host.check("touch /run/broken; ! qf-migration enable 192.0.2.1 h1=192.0.2.1; cat /run/calls"))
                 .containsSubsequence("runs without it", "disable --now virtproxyd-tls.socket", "restart virtproxyd");
     }
 
@@ -89,7 +89,8 @@ class MigrationScriptTest {
             /etc/sysconfig/virtproxyd    | VIRTPROXYD_ARGS="--listen"      | has --listen
             """)
     void aSitesOwnSetUpIsLeftAlone(String file, String text, String sign) {
-        assertThat(host.check("printf '" + text + "' >" + file + "; ! qf-migration enable; find /etc/pki -type l"))
+        assertThat(host.check("printf '" + text + "' >" + file
+                        + "; ! qf-migration enable 192.0.2.1 h1=192.0.2.1; find /etc/pki -type l"))
                 .endsWith(file + " " + sign + "\n");
     }
 }

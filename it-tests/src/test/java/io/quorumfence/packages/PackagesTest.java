@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
+import io.quorumfence.model.Version;
 import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
@@ -163,13 +164,28 @@ class PackagesTest {
                 .isEmpty();
     }
 
-    /** Its age says whether libvirt has started since, and has found it. */
+    /** The installed programs are played: each prints what it did in that release. */
     @Test
-    void anUpgradeMendsALinkThatAppArmorForbidsAndKeepsItsAge() {
-        host.check("ln -sfn /usr/libexec/quorumfence/qf-hook " + HOOK + "; touch -h -d @1000 " + HOOK + "\n" + INSTALL);
+    void anAgentOlderThan06RefusesBothPackagesBeforeTheyChangeAnything() {
+        String play = """
+                play() { printf '#!/bin/sh\\ncat <<END\\n%b\\nEND\\n' "$2" >/usr/bin/$1; chmod 755 /usr/bin/$1; }
+                hosts() { play qf "HOST STATE VMS LEASE VERSION\\nkvm1 up 3 0.5 s 0.6.0\\nkvm2 up 0 0.5 s $1"; }
+                """;
+        Map.of(
+                        "play qf-agent 'Quorumfence 0.5.0'; hosts -", "this host",
+                        "play qf-agent 'Quorumfence 0.6.0'; hosts 0.5.0", "kvm2",
+                        "play qf-agent 'Quorumfence 0.1.0'; hosts 'before 0.4'", "this host, kvm2")
+                .forEach((cell, old) -> {
+                    host.check(play + cell);
+                    for (String install : List.of(INSTALL, INSTALL_COORDINATOR)) {
+                        assertThat(host.check("! " + install))
+                                .contains("the agent on " + old + " is older than 0.6; upgrade it to 0.6.0 first");
+                    }
+                    host.check("grep -q END /usr/bin/qf; grep -q END /usr/bin/qf-agent");
+                });
 
-        assertThat(host.check("readlink " + HOOK + "; stat -c %Y " + HOOK + "; ls -A /etc/libvirt/hooks"))
-                .isEqualTo("/usr/sbin/qf-hook\n1000\nqemu.d\n");
+        host.check(play + "play qf-agent 'Quorumfence 0.6.0'; hosts -\n" + INSTALL + INSTALL_COORDINATOR);
+        assertThat(host.check("qf --version; qf-agent --version")).isEqualTo((Version.LINE + "\n").repeat(2));
     }
 
     /** Keys come before agent.yaml, and who closes a directory means it. */

@@ -63,11 +63,11 @@ class PatchDayTest {
         String refusal = third.run("""
                         trap 'sed -i \\$d /etc/libvirt/libvirtd.conf' EXIT
                         echo 'tls_no_verify_certificate = 1' >>/etc/libvirt/libvirtd.conf
-                        ! /usr/libexec/quorumfence/qf-migration enable""");
+                        ! /usr/libexec/quorumfence/qf-migration enable 192.0.2.13 kvm3=192.0.2.13""");
         assertThat(refusal).contains("libvirtd.conf sets tls_no_verify_certificate");
     }
 
-    /** Without arguments, the script sets the socket up as release 0.4 did. */
+    /** A cell that began on 0.4 can still have a socket without restrictions. */
     @Test
     @Order(2)
     void applyTakesTheTlsPortOffTheGuestBridges() {
@@ -77,7 +77,10 @@ class PatchDayTest {
                 ip link add guests type bridge
                 ip address add 203.0.113.1/24 dev guests
                 ip link set guests up
-                /usr/libexec/quorumfence/qf-migration enable""");
+                rm /etc/systemd/system/libvirtd-tls.socket.d/quorumfence.conf
+                systemctl daemon-reload
+                systemctl stop libvirtd-tls.socket
+                systemctl restart libvirtd""");
         String onBridge = "bash -c ': </dev/tcp/203.0.113.1/16514'";
         second.run(onBridge);
         assertThat(first.run("! qf doctor " + SystemdCell.CELL_FILE))

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +50,17 @@ class PlatformsTest {
     @AfterEach
     void close() {
         host.close();
+    }
+
+    @Test
+    void anAgentOlderThan06RefusesTheRpms() {
+        host.check("echo 'echo Quorumfence 0.5.0' >/usr/bin/qf-agent");
+
+        for (String name : List.of("agent", "coordinator")) {
+            assertThat(host.check("! HOME=/root rpm --reinstall --nodeps /run/packages/quorumfence-" + name + "-*.rpm"))
+                    .contains("the agent on this host is older than 0.6; upgrade it to 0.6.0 first");
+        }
+        assertThat(host.check("qf-agent --version")).contains("0.5.0");
     }
 
     @Test

@@ -15,6 +15,8 @@ import io.quorumfence.agent.cli.record.RecordCommand;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.config.Secrets;
+import io.quorumfence.agent.doctor.AgentPages;
+import io.quorumfence.agent.effect.local.RunDirectory;
 import io.quorumfence.agent.effect.local.StartMark;
 import io.quorumfence.agent.effect.storage.UnfitDevices;
 import io.quorumfence.agent.process.AgentProcess;
@@ -23,14 +25,18 @@ import io.quorumfence.agent.process.LastLines;
 import io.quorumfence.agent.process.PtraceScope;
 import io.quorumfence.agent.process.Reload;
 import io.quorumfence.agent.process.StartConfig;
+import io.quorumfence.agent.setup.TooOldAgents;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.Meaning;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Version;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
@@ -80,8 +86,11 @@ public final class AgentMain implements Callable<Integer> {
 
     @Option(
             names = "--check",
-            description = "check the file and the keys and certificates that it names, and start nothing")
+            description = "check the file, its keys and certificates and the members' releases, and start nothing")
     private boolean check;
+
+    @Option(names = "--local", description = "with --check: do not ask the members")
+    private boolean local;
 
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -127,6 +136,7 @@ public final class AgentMain implements Callable<Integer> {
                 FreezeSupport.refusal(read).ifPresent(why -> {
                     throw new StartException(why);
                 });
+                checkReleases(read).ifPresent(warnings::add);
                 PrintWriter out = spec.commandLine().getOut();
                 read.notices().forEach(out::println);
                 warnings.forEach(out::println);
@@ -150,6 +160,23 @@ public final class AgentMain implements Callable<Integer> {
         } catch (RuntimeException | LinkageError e) {
             // The host's fault or ours, perhaps for a moment only: nobody would start this agent again after a 78.
             return failed(Causes.of(e), EXIT_UNAVAILABLE);
+        }
+    }
+
+    /** Refuses the restart of a running agent. A stopped one only gets a warning, so that it is started again. */
+    private Optional<String> checkReleases(AgentConfig read) throws IOException {
+        if (local || !new RunDirectory(read.run()).hadAgent()) {
+            return Optional.empty();
+        }
+        try (AgentPages pages = AgentPages.ignoringExpiry(read)) {
+            Map<HostId, String> versions = pages.versions();
+            Optional<String> refusal = Optional.of(TooOldAgents.among(versions))
+                    .filter(hosts -> !hosts.isEmpty())
+                    .map(TooOldAgents::refusal);
+            if (refusal.isPresent() && versions.containsKey(read.cell().host())) {
+                throw new StartException(refusal.get());
+            }
+            return refusal;
         }
     }
 

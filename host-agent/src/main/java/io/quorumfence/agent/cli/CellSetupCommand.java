@@ -365,14 +365,6 @@ public final class CellSetupCommand {
         return Operation.reported(spec, () -> print(new LocalChange().restart()));
     }
 
-    @Command(name = "await-safety", hidden = true)
-    int awaitSafety(@Parameters(paramLabel = "HOST") String host) {
-        return Operation.reported(spec, () -> {
-            new LocalChange().awaitSafety(host);
-            return 0;
-        });
-    }
-
     @Command(name = "await-catalog", hidden = true)
     int awaitCatalog() {
         return Operation.reported(spec, () -> {

@@ -6,6 +6,7 @@ import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.Member;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.wire.api.InvalidMessage;
@@ -22,12 +23,15 @@ import io.vertx.ext.web.client.HttpResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads the HTTP pages of a cell's agents with this host's certificate. */
 public final class AgentPages implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration VERSION_LIMIT = Duration.ofSeconds(5);
     private static final Duration CHANGE_LIMIT = Duration.ofMinutes(2);
 
     private final Vertx vertx;
@@ -62,13 +66,27 @@ public final class AgentPages implements AutoCloseable {
     /** The status of a member's agent, if it answers on any plane. */
     public Optional<JsonObject> status(HostId host) {
         for (String address : addresses(host)) {
-            Optional<JsonObject> status =
-                    await(get(host, address, "/v1/status").map(Optional::of).otherwise(Optional.empty()));
+            Optional<JsonObject> status = await(
+                    get(host, address, "/v1/status", LIMIT).map(Optional::of).otherwise(Optional.empty()));
             if (status.isPresent()) {
                 return status;
             }
         }
         return Optional.empty();
+    }
+
+    /** The release of each member's agent that answers soon on any plane; empty text if it names none. */
+    public Map<HostId, String> versions() {
+        Map<HostId, String> versions = new ConcurrentHashMap<>();
+        await(Future.join(config.cell().members().stream()
+                        .filter(member -> !member.removed())
+                        .map(Member::host)
+                        .flatMap(host -> addresses(host).stream()
+                                .map(address -> get(host, address, "/v1/status", VERSION_LIMIT)
+                                        .map(status -> versions.put(host, status.getString("version", "")))))
+                        .toList())
+                .otherwiseEmpty());
+        return Map.copyOf(versions);
     }
 
     /** This host's {@link #status()} as a message. */
@@ -120,13 +138,13 @@ public final class AgentPages implements AutoCloseable {
 
     /** Why a host does not answer at this address with its own certificate; empty if it does. */
     Optional<String> trouble(HostId host, String address) {
-        return await(get(host, address, "/health")
+        return await(get(host, address, "/health", LIMIT)
                 .map(Optional.<String>empty())
                 .otherwise(e -> Optional.of(String.valueOf(e.getMessage()))));
     }
 
-    private Future<JsonObject> get(HostId host, String address, String path) {
-        return client.request(HttpMethod.GET, host, address, path, LIMIT)
+    private Future<JsonObject> get(HostId host, String address, String path, Duration limit) {
+        return client.request(HttpMethod.GET, host, address, path, limit)
                 .send()
                 .expecting(HttpResponseExpectation.SC_OK)
                 .map(HttpResponse::bodyAsJsonObject);

@@ -27,7 +27,7 @@ record AgentSteps(CellState state, ApplyOptions options) {
     /** The agent.yaml that a host should have, apart from a change of storages or of the MAC key. */
     Settings wanted(HostState host) {
         Settings present = state.isNewcomer(host) ? state.reference().agent() : host.agent();
-        // An older cell does not begin to move VMs off lost disks unless its file says so.
+        // An existing cell does not begin to move VMs off lost disks unless its file says so.
         boolean movesVms = present.text("selfFence.scope").equals("lost-storage");
         Settings wanted = new GeneratedFiles(state.file())
                 .agentSettings(host.host(), List.of(), movesVms)
@@ -170,18 +170,7 @@ record AgentSteps(CellState state, ApplyOptions options) {
         lastingObstacle(state, host)
                 .ifPresent(why -> plan.refuse("the agent of " + host.name() + " would have to restart, but " + why
                         + ". Changes that leave its agent.yaml alone can be applied now"));
-        if (host.report().isPresent() || state.isNewcomer(host)) {
-            return tools -> tools.steps().say(tools.agent(host).restart());
-        }
-        Optional<HostState> observer = state.staying().stream()
-                .filter(other -> other.report().isPresent())
-                .findFirst();
-        if (observer.isEmpty()) {
-            plan.refuse("no host has this release's agent, which checks that a restart is safe; upgrade one first");
-        }
-        return tools -> tools.steps()
-                .say(tools.agent(host)
-                        .restartEarlierRelease(observer.orElseThrow().host()));
+        return tools -> tools.steps().say(tools.agent(host).restart());
     }
 
     /** A plan that starts another agent or removes a host can give this host its majority before the restart. */

@@ -91,7 +91,7 @@ record AppliedFile(String text, List<Revision> history, Map<String, Object> reco
                 : file;
     }
 
-    /** An agent of release 0.4 refuses the key, so a cell file that says false leaves it out. */
+    /** False is left out, as in the agent.yaml of existing cells: writing it would restart their agents. */
     private static CellFile switchingOn(CellFile file) {
         Settings agent = Settings.of(file.agent());
         if (agent.text(SWITCH_ON).equals("off")) {

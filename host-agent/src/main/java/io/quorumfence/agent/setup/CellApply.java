@@ -41,6 +41,7 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
 
     private static Plan checked(CellState state, ApplyOptions options) {
         Plan plan = new Plan();
+        TooOldAgents.check(state, plan);
         Reachability.check(state, plan);
         new CellFileSteps(state).check(options.overwrite(), plan);
         return plan;

@@ -25,7 +25,7 @@ public record CellText(String text, String machine, String path) {
                 path.toAbsolutePath().normalize().toString());
     }
 
-    /** A comment, so that it fits before any YAML, and earlier releases read the file too. */
+    /** A comment, so that it fits before any YAML. */
     static String stamp(String revision) {
         return "# Revision " + revision + ". Keep this line: it tells qf cell apply which changes this file knows.\n";
     }

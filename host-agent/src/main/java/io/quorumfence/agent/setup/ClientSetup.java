@@ -92,7 +92,7 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
                         "", "# The cell's coordinators, in the order in which qf tries them.\n", ""));
     }
 
-    /** A comment, because an older coordinator would count each address as a coordinator. */
+    /** A comment, because a coordinator would count each further address as another one. */
     private static String also(CellFile cell, CellFile.Host host) {
         String urls = cell.planes().stream()
                 .skip(1)

@@ -140,9 +140,7 @@ record EtcdSteps(CellState state) {
     }
 
     private void check(HostState host, Plan plan) {
-        if (!has(host, "known")) {
-            plan.refuse(host.name() + ": upgrade its package quorumfence-agent, which is too old to run etcd");
-        } else if (!has(host, "installed")) {
+        if (!has(host, "installed")) {
             plan.refuse(host.name() + ": install the packages etcd-server and etcd-client, or etcd on RPM systems");
         } else if (has(host, "outdated")) {
             plan.refuse(host.name() + ": install etcd 3.4 or later; its present version cannot add members safely");

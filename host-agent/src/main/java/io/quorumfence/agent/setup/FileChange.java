@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param plain takes out the keys that are planned elsewhere, such as the members
  */
 record FileChange(HostState host, String service, Settings wanted, UnaryOperator<Settings> plain) {
-    /** Set by qf cell enforce, which kept no copy in earlier releases. */
+    /** Set by qf cell enforce. The recorded copy of an old cell may lack them. */
     private static final Set<String> MODES = Set.of("mode", "hook.mode");
 
     private String name() {

@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param failure why the host could not be asked; empty if it could
  * @param agent its agent.yaml; no keys if that is missing or is not YAML
- * @param report empty with the package of an earlier release, or with an invalid agent.yaml
+ * @param report empty if agent.yaml is missing or invalid
  */
 record HostState(HostSurvey survey, String failure, Settings agent, Optional<AgentReport> report) {
     /** Exists from before a service's files change until it has restarted. A reboot clears it, as it should. */
@@ -35,6 +35,7 @@ record HostState(HostSurvey survey, String failure, Settings agent, Optional<Age
             [ ! -e ~/.config/quorumfence/token ] || echo has token
             [ ! -e /run/quorumfence/incarnation ] || echo has incarnation
             ! readlink /proc/[0-9]*/exe | grep -qE '/(qemu-system-[^/]*|qemu-kvm|kvm)( \\(deleted\\))?$' || echo has vms
+            qf-agent --version 2>/dev/null | sed -n 's/^Quorumfence /package /p'
             [ ! -e agent.yaml ] || qf-agent cell report 2>/dev/null | sed -n 's/^{/report {/p'
             """.formatted(RESTART_DUE);
 

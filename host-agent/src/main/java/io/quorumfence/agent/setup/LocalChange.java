@@ -46,7 +46,8 @@ public final class LocalChange {
                     agent.isLoaded(),
                     run.isArmed(),
                     run.holdsOtherTerms(config.cell()) || (isKeeperBehind() && !hasNoWayOut(status)),
-                    status.map(AgentView::of).orElse(null)));
+                    status.map(AgentView::of).orElse(null),
+                    TooOldAgents.among(pages.versions())));
         }
     }
 
@@ -54,8 +55,7 @@ public final class LocalChange {
     public String restart() throws IOException, InterruptedException {
         long before = pid();
         if (before != 0) {
-            // An agent of an earlier release has a stand-in, or else lengthens its lease for a restart.
-            awaitSafety(config.cell().host(), runsThisProgram(before));
+            awaitSafety();
         }
         if (agent.pending().contains("libvirt")) {
             require(List.of("sh", "-ec", RemoteAgent.RESTART_LIBVIRT));
@@ -77,19 +77,14 @@ public final class LocalChange {
         return inForce;
     }
 
-    /** Waits until another host's agent, which is of an earlier release, may restart. */
-    public void awaitSafety(String host) throws IOException, InterruptedException {
-        awaitSafety(new HostId(host), false);
-    }
-
-    private void awaitSafety(HostId host, boolean needsStandIn) throws IOException, InterruptedException {
+    private void awaitSafety() throws IOException, InterruptedException {
+        HostId host = config.cell().host();
         try (AgentPages pages = AgentPages.ignoringExpiry(config)) {
             Obstacle.awaitGone(PATIENCE, () -> {
-                Optional<AgentView> view =
-                        pages.status(host).map(AgentPages::message).map(AgentView::of);
+                Optional<AgentView> view = pages.statusMessage().map(AgentView::of);
                 Optional<String> obstacle = view.isEmpty()
                         ? Optional.of("it does not answer")
-                        : view.get().restartObstacle(host.value(), !needsStandIn || run.hasBriefedStandIn());
+                        : view.get().restartObstacle(host.value(), run.hasBriefedStandIn());
                 return obstacle.map(why -> "the agent of " + host + " was not restarted, because " + why);
             });
         }

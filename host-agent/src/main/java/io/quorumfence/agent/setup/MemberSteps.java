@@ -50,7 +50,7 @@ record MemberSteps(CellState state, AgentSteps agents, ApplyOptions options) {
             plan.refuse(host.name() + ": " + GeneratedFiles.ETC + " holds the keys of another cell; empty it");
         }
         if (host.survey().isConfigured() && host.report().isEmpty()) {
-            plan.refuse(host.name() + ": upgrade its package quorumfence-agent");
+            plan.refuse(host.name() + ": its agent.yaml is invalid; qf-agent --check there names the cause");
         }
         if (state.isNewcomer(host)
                 && host.survey().has("has", "vms")

@@ -95,9 +95,7 @@ record MigrationFindings(CellFile cell, RemoteShell shell, Transport transport, 
             if (survey.has("migration", "listening") && !TlsPortAccess.isRestricted(survey)) {
                 findings.add(warning(
                         "libvirt's TLS port on " + source.id() + " is open to every network, also to guests",
-                        survey.has("migration", "restricts")
-                                ? "run qf cell apply"
-                                : "upgrade quorumfence-agent there, and run qf cell apply"));
+                        "run qf cell apply"));
             }
             if (!route.encryptsMemory()) {
                 findings.add(new Finding(

@@ -107,10 +107,8 @@ record MigrationSteps(CellFile cell, List<HostState> hosts, Settings recovery, b
         }
         for (HostState host : members) {
             foreign(host).ifPresent(sign -> plan.leave(host.name() + ": " + leftAlone(sign)));
-            if (!has(host, "known") && !(host.isReachable() ? able : outdated).isEmpty()) {
-                plan.leave(host.name() + " lacks the current migration keys; "
-                        + (host.isReachable() ? "upgrade quorumfence-agent there" : "bring it back")
-                        + ", and run qf cell apply");
+            if (!host.isReachable() && !outdated.isEmpty()) {
+                plan.leave(host.name() + " lacks the current migration keys; bring it back, and run qf cell apply");
             }
         }
     }

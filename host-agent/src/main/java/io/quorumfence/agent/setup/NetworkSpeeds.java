@@ -34,7 +34,7 @@ record NetworkSpeeds(Map<String, Long> mbit) {
         return new NetworkSpeeds(mbit);
     }
 
-    /** One line for each plane, about the way to the next host. An agent of an earlier release lacks the command. */
+    /** One line for each plane, about the way to the next host. */
     private static List<String> ask(CellFile cell, CellFile.Host host, RemoteShell shell) {
         CellFile.Host next =
                 cell.hosts().get((cell.hosts().indexOf(host) + 1) % cell.hosts().size());

@@ -115,7 +115,7 @@ final class PlanRunner {
         section("Left to do:", plan.leftOver());
     }
 
-    /** An agent of an earlier release reports nothing, and may have joined. */
+    /** A host with an invalid agent.yaml reports nothing, and its agent may have joined. */
     private static boolean hasNoMember(CellState state) {
         return state.staying().stream()
                 .allMatch(host -> host.report().isPresent()

@@ -35,8 +35,8 @@ final class Reachability {
     }
 
     /**
-     * Refuses a change of keys, members or storages unless every host that may be living runs this release's agent. A
-     * stand-in learns nothing new, and an older agent may not understand the change.
+     * Refuses a change of keys, members or storages unless every host that may be living runs its installed agent. A
+     * stand-in learns nothing new, and the agent from before an upgrade may not understand the change.
      *
      * @param change such as "a change of members"
      */
@@ -68,7 +68,7 @@ final class Reachability {
 
     private static String remedy(HostState host) {
         if (host.report().isEmpty()) {
-            return "upgrade its package, and run qf-agent --check && systemctl restart quorumfence-agent there";
+            return "run qf-agent --check there, and correct what it names";
         }
         return "run systemctl " + (host.runs("agent") ? "restart" : "start") + " quorumfence-agent there";
     }

@@ -98,38 +98,11 @@ record RemoteAgent(RemoteShell shell, CellFile.Host host) {
         shell.run(host, Scripts.replace(KEEPER_UNIT, "644", unit) + "systemctl daemon-reload");
     }
 
-    /** Restarts libvirt if it does not call the hook yet, and reloads an agent that runs on an older file. */
-    private void apply() {
-        shell.run(host, """
-                pending=$(qf-agent cell pending)
-                case $pending in *libvirt*)
-                %s
-                esac
-                case $pending in *reload*) systemctl reload quorumfence-agent ;; esac
-                """.formatted(RESTART_LIBVIRT));
-    }
-
     /** Restarts or starts the agent once that is safe, and returns what is in force when it has joined again. */
     String restart() {
         return "  " + host.id() + ": "
                 + shell.run(host, "qf-agent cell restart\n" + ConfigFile.restartDone("agent"))
                         .strip();
-    }
-
-    /** The same where the package is older: a host with this release's checks that it is safe. */
-    String restartEarlierRelease(CellFile.Host observer) {
-        if (shell.run(host, "! systemctl is-active --quiet quorumfence-agent || echo runs")
-                .isBlank()) {
-            start();
-        } else {
-            shell.run(
-                    observer,
-                    "qf-agent cell await-safety " + Scripts.quoted(host.id().value()));
-            apply();
-        }
-        String inForce = await();
-        shell.run(host, ConfigFile.restartDone("agent"));
-        return inForce;
     }
 
     /** @param option empty to add the member; {@code --remove} or {@code --off} to remove it */

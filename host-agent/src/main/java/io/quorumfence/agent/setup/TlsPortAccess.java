@@ -32,10 +32,8 @@ record TlsPortAccess(List<HostState> members) {
         return !survey.values(IN_FORCE).isEmpty();
     }
 
-    /** The script of an earlier release cannot restrict the socket, so a restart of libvirt would change nothing. */
     boolean isInForce(HostState host) {
-        return !host.survey().has("migration", "restricts")
-                || host.survey().has(IN_FORCE, words(host).collect(Collectors.joining(" ")));
+        return host.survey().has(IN_FORCE, words(host).collect(Collectors.joining(" ")));
     }
 
     /** For {@code qf-migration enable}. */

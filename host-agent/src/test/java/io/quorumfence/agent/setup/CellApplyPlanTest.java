@@ -205,11 +205,27 @@ class CellApplyPlanTest {
     }
 
     @Test
+    void anAgentOlderThan06IsUpgradedBeforeAnyChange() throws IOException {
+        String changed = FILE + "agent: {rho: 9}";
+        cell.packages.putAll(Map.of("h2", "0.5.0", "h3", "0.6.0"));
+        refuses(changed, FakeCell.PLAIN, "the agent on h2 is older than 0.6; upgrade it to 0.6.0 first");
+
+        cell.packages.put("h2", "0.6.0");
+        cell.tooOld.add("h3"); // it has not restarted since it got its package
+        refuses(changed, FakeCell.PLAIN, "the agent on h3 is older than 0.6");
+
+        cell.tooOld.clear();
+        cell.packages.put("h3", "0.5.0");
+        cell.down.put("h3", AgentView.Life.OFF);
+        cell.apply(changed, FakeCell.PLAIN, false);
+        assertThat(cell.restarts).containsExactly("h1", "h2");
+    }
+
+    @Test
     @Nightly
     void keysAndMembersNeedCurrentAgentsButSettingsDoNot() throws IOException {
-        cell.oldPackage.add("h2");
         cell.oldProcess.add("h3");
-        String[] why = {"current agent on h2: upgrade", "current agent on h3: run systemctl restart"};
+        String[] why = {"current agent on h3: run systemctl restart"};
         refuses(hosts(1, 2, 3, 4), FakeCell.PLAIN, why);
         refuses(hosts(1, 2), FakeCell.PLAIN, why);
         refuses(FILE, RENEW, why);

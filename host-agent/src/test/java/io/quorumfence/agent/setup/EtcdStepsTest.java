@@ -84,13 +84,6 @@ class EtcdStepsTest {
     }
 
     @Test
-    void aHostWithAnOlderPackageIsRefusedBeforeAnyChange() {
-        assertThatThrownBy(() -> new FakeCell(directory, file("etcd", 1, 2, 3)))
-                .hasMessageContaining("nothing was changed")
-                .hasMessageContaining("h2: upgrade its package");
-    }
-
-    @Test
     @Nightly
     @Timeout(400)
     void theDataOutlastsLostAndReplacedHostsAndNewKeys() throws IOException {

@@ -7,6 +7,7 @@ import io.quorumfence.agent.doctor.HostReport;
 import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.agent.setup.AgentView.Life;
 import io.quorumfence.agent.setup.AgentView.Standing;
+import io.quorumfence.model.Version;
 import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,6 +66,7 @@ final class FakeCell implements RemoteShell {
             }
             agent() {
                 case $* in
+                --version) cat ~/version ;;
                 'cell report') cat ~/report ;;
                 'cell restart') : >~/quorumfence-agent ;;
                 'cell pending') echo reload ;;
@@ -97,7 +99,8 @@ final class FakeCell implements RemoteShell {
     final Map<String, Standing> record = new LinkedHashMap<>();
     final Map<String, Life> down = new HashMap<>();
     final Map<String, Integer> vms = new HashMap<>();
-    final Set<String> oldPackage = new HashSet<>();
+    final Map<String, String> packages = new HashMap<>();
+    final Set<String> tooOld = new HashSet<>();
     final Set<String> oldProcess = new HashSet<>();
     final Set<String> behind = new HashSet<>();
     final List<String> restarts = new ArrayList<>();
@@ -215,7 +218,8 @@ final class FakeCell implements RemoteShell {
                     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampl" + name.charAt(1));
             Files.writeString(root.resolve("doctor"), Json.encode(List.of(new HostReport(name, List.of(), Map.of()))));
         }
-        Files.writeString(root.resolve("report"), oldPackage.contains(name) ? "" : Json.encode(report(name)) + "\n");
+        Files.writeString(root.resolve("report"), Json.encode(report(name)) + "\n");
+        Files.writeString(root.resolve("version"), "Quorumfence " + packages.getOrDefault(name, Version.NUMBER) + "\n");
         Files.writeString(root.resolve("link-speeds"), linkSpeeds);
         return root;
     }
@@ -243,7 +247,8 @@ final class FakeCell implements RemoteShell {
                                 false,
                                 List.of(),
                                 1,
-                                members));
+                                members),
+                packages.containsKey(name) ? null : List.copyOf(tooOld));
     }
 
     /** What the agents and the cell record do upon a script. */

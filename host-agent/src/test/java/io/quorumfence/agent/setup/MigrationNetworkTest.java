@@ -76,7 +76,7 @@ class MigrationNetworkTest {
                 "link-speeds",
                 "1000\n25000\n",
                 "qf-migration survey",
-                "migration-host h1\nmigration listening\nmigration restricts\n" + survey,
+                "migration-host h1\nmigration listening\n" + survey,
                 "qf plan",
                 plans);
         List<String> said = new ArrayList<>();

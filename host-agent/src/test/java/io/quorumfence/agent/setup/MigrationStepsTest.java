@@ -40,6 +40,10 @@ class MigrationStepsTest {
                         .toArray(String[]::new));
     }
 
+    private static HostState restricted(int number, int hosts) {
+        return with(trusting(number, hosts), access(number, "192.0.2.3"));
+    }
+
     private static HostState off(int number) {
         return new HostState(new HostSurvey(CELL.host("h" + number), List.of()), "no route");
     }
@@ -75,14 +79,14 @@ class MigrationStepsTest {
 
     @Test
     void aHostThatIsOffStaysTrusted() {
-        Plan plan = plan(TLS, trusting(1, 3), trusting(2, 3), off(3));
+        Plan plan = plan(TLS, restricted(1, 3), restricted(2, 3), off(3));
         assertThat(plan.steps()).isEmpty();
         assertThat(plan.leftOver()).isEmpty();
     }
 
     @Test
     void aRemovedHostIsWithdrawnWhereverItIsStillTrusted() {
-        Plan plan = plan(TLS, trusting(1, 3), trusting(2, 4), off(3));
+        Plan plan = plan(TLS, restricted(1, 3), restricted(2, 4), off(3));
         assertThat(plan.steps())
                 .singleElement()
                 .extracting(Plan.Step::what)
@@ -100,7 +104,6 @@ class MigrationStepsTest {
 
     private static HostState with(HostState host, String... more) {
         List<String> facts = new ArrayList<>(host.survey().facts());
-        facts.add("migration restricts");
         facts.addAll(List.of(more));
         return new HostState(new HostSurvey(host.host(), facts), "");
     }
@@ -110,8 +113,8 @@ class MigrationStepsTest {
     }
 
     @Test
-    void restrictsThePortOnceOnEachHostThatIsUpgraded() {
-        assertThat(steps(TLS, with(trusting(1, 3)), with(trusting(2, 3), access(2, "192.0.2.3")), trusting(3, 3)))
+    void restrictsThePortOnceOnEachHost() {
+        assertThat(steps(TLS, trusting(1, 3), restricted(2, 3), restricted(3, 3)))
                 .singleElement()
                 .asString()
                 .contains("libvirt on h1");

@@ -45,7 +45,7 @@ class StorageStepsTest {
                                 "active agent",
                                 "text:agent.yaml "
                                         + Base64.getEncoder().encodeToString(yaml.getBytes(StandardCharsets.UTF_8)),
-                                "report " + Json.encode(new AgentReport(current, true, true, false, view)))),
+                                "report " + Json.encode(new AgentReport(current, true, true, false, view, List.of())))),
                 "");
     }
 

@@ -8,10 +8,7 @@ import java.util.stream.Collectors;
 public final class HelperLine {
     private HelperLine() {}
 
-    /**
-     * What the helper leaves alone. Nothing is written where there is nothing, so that an older helper, which refuses
-     * a line that it does not know, goes on where nobody uses this.
-     */
+    /** What the helper leaves alone. It refuses an empty list. */
     public static String spares(Set<VmId> vms) {
         return vms.isEmpty()
                 ? ""

@@ -20,7 +20,7 @@ final class HookLine {
     static final int MAX = 256;
     static final String GLASS = "glass v1";
     static final String SHOW = "show v1";
-    /** Ends a question of a hook that understands {@link #waitLine}. An older agent refuses it, and is asked again. */
+    /** Ends each question for the core, whose answer a {@link #waitLine} may precede. */
     static final String PATIENT = " patient";
 
     static final String FREE = "free\n";
@@ -31,10 +31,10 @@ final class HookLine {
 
     private static final String NUMBER = "(\\d{1,18})";
     private static final String UUID = "([0-9a-f-]{36})";
-    private static final Pattern START =
-            Pattern.compile("start v1 vm=" + UUID + " incoming=([01]) remains=" + NUMBER + " asked=" + NUMBER);
+    private static final Pattern START = Pattern.compile(
+            "start v1 vm=" + UUID + " incoming=([01]) remains=" + NUMBER + " asked=" + NUMBER + PATIENT);
     private static final Pattern ARRIVAL = Pattern.compile(
-            "arrival v1 vm=" + UUID + " reservation=" + NUMBER + " remains=" + NUMBER + " asked=" + NUMBER);
+            "arrival v1 vm=" + UUID + " reservation=" + NUMBER + " remains=" + NUMBER + " asked=" + NUMBER + PATIENT);
     private static final Pattern RELEASED = Pattern.compile("released v1 vm=" + UUID + " said=" + NUMBER);
 
     private static final Pattern DISKS = Pattern.compile("disks v1 vm=" + UUID + " incoming=([01])");
@@ -112,7 +112,7 @@ final class HookLine {
         }
     }
 
-    /** The answer. A migration's names its reservation, which an older hook does not understand and so refuses. */
+    /** The answer. A migration's names its reservation. */
     static String of(ReplyCommand reply, RequestObservation question) {
         if (reply instanceof ReplyCommand.ReplyAdmitted yes) {
             boolean incoming = question instanceof StartAsked asked && asked.incoming();

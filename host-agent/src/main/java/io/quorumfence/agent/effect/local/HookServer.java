@@ -182,17 +182,11 @@ public final class HookServer implements AutoCloseable {
         var closing = patience.schedule(() -> shut(call), hook.deadline().toMillis(), TimeUnit.MILLISECONDS);
         try (call) {
             String line = HookChannel.read(call);
-            boolean patient = line.endsWith(HookLine.PATIENT);
-            if (patient) {
+            if (line.endsWith(HookLine.PATIENT)) {
                 closing.cancel(false); // The few lines that follow fit into the socket's buffer.
-                line = line.substring(0, line.length() - HookLine.PATIENT.length());
             }
             Optional<HookLine.DisksAsked> asked = HookLine.disks(line);
-            HookChannel.write(
-                    call,
-                    asked.isPresent()
-                            ? checkDisks(asked.get(), call)
-                            : reply(line, patient ? Optional.of(call) : Optional.empty()));
+            HookChannel.write(call, asked.isPresent() ? checkDisks(asked.get(), call) : reply(line, call));
         } catch (IOException e) {
             LOG.debug("hook: a call ended early: {}", Causes.of(e));
         } finally {
@@ -224,8 +218,7 @@ public final class HookServer implements AutoCloseable {
         return "answers, host " + hook.mode().name().toLowerCase(Locale.ROOT) + "\n";
     }
 
-    /** @param patient the hook, if it may be told to wait for longer */
-    private String reply(String line, Optional<SocketChannel> patient) throws IOException {
+    private String reply(String line, SocketChannel call) throws IOException {
         if (line.equals(HookLine.SHOW)) {
             return shown();
         }
@@ -241,11 +234,11 @@ public final class HookServer implements AutoCloseable {
             return "told\n";
         }
         try (ReplyRouter.Ticket ticket = replies.open()) {
-            return askCore(line, ticket, patient);
+            return askCore(line, ticket, call);
         }
     }
 
-    private String askCore(String line, ReplyRouter.Ticket ticket, Optional<SocketChannel> patient) throws IOException {
+    private String askCore(String line, ReplyRouter.Ticket ticket, SocketChannel call) throws IOException {
         Optional<RequestObservation> asked = HookLine.question(line, ticket.id());
         if (asked.isEmpty()) {
             return HookLine.NOT_UNDERSTOOD;
@@ -256,7 +249,7 @@ public final class HookServer implements AutoCloseable {
         }
         inbox.accept(asked.get());
         try {
-            ReplyCommand reply = await(ticket.reply(), patient);
+            ReplyCommand reply = await(ticket.reply(), call);
             if (reply instanceof ReplyCommand.ReplyAdmitted) {
                 // The VM's last host may have reported other disks while the core waited for its stop.
                 reply = guarded(asked.get()).orElse(reply);
@@ -280,20 +273,20 @@ public final class HookServer implements AutoCloseable {
         return asked instanceof RequestObservation.StartAsked start ? guard.apply(start) : Optional.empty();
     }
 
-    private ReplyCommand await(CompletableFuture<ReplyCommand> call, Optional<SocketChannel> patient)
+    private ReplyCommand await(CompletableFuture<ReplyCommand> reply, SocketChannel call)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         long begunNs = nowNs.getAsLong();
         long toldS = 0;
         while (true) {
             try {
-                return call.get(LOOK_MS, TimeUnit.MILLISECONDS);
+                return reply.get(LOOK_MS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 // Whole seconds, rounded up: the number of lines is bounded, and the core gives up first.
                 long extraS = TimeUnit.NANOSECONDS.toSeconds(extraNs.getAsLong() + TimeUnit.SECONDS.toNanos(1) - 1);
-                if (patient.isPresent() && extraS > toldS) {
+                if (extraS > toldS) {
                     toldS = extraS;
                     HookChannel.write(
-                            patient.get(),
+                            call,
                             HookLine.waitLine(hook.deadline().plusSeconds(toldS).toMillis()));
                 }
                 if (nowNs.getAsLong() - begunNs

@@ -60,7 +60,7 @@ final class KeeperStarter {
         try {
             LOG.info("keeper {}, taken over from pid {}", start(spec.takeOverCommand()), pid);
         } catch (IOException e) {
-            LOG.warn("{}; keeper pid {} of an earlier release keeps running", e.getMessage(), pid);
+            LOG.warn("{}; the old keeper, pid {}, keeps running", e.getMessage(), pid);
         }
     }
 

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class SelfFenceFile implements AutoCloseable {
     static final String NAME = "self-fence";
 
-    /** A file of its own, because agents before 0.6 refuse a longer line in the other. */
+    /** A file of its own, because the other holds one word and nothing else. */
     private static final String SWITCH = "cell-switch";
 
     private static final Logger LOG = LoggerFactory.getLogger(SelfFenceFile.class);

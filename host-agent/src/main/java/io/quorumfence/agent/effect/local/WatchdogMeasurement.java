@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param state the boot in which the host was reset, or {@link #SURVIVED}
  * @param livedMs how long after the keeper's pause the host last wrote the file
- * @param identity what the device calls itself; empty in the files of earlier releases
+ * @param identity what the device calls itself; empty in a stored file that lacks it
  */
 public record WatchdogMeasurement(String state, long timeoutMs, long livedMs, String identity) {
     public static final String SURVIVED = "survived";

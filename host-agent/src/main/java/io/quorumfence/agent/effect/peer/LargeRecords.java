@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A large record may be why a question for a promise fails: the first release refuses more than 48 KiB, and a slow
+ * A large record may be why a question for a promise fails: a slow
  * network takes too long. The peer may be able to read the record by itself, so the next question goes without. Belongs
  * to one event loop.
  */

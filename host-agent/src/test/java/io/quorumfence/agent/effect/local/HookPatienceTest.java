@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real hook and the real socket on slow storage, and each of them with a played partner of an older release. */
+/** The real hook and the real socket on slow storage. */
 @Timeout(60)
 class HookPatienceTest {
     private static final VmId VM = VmId.of("5f000000-0000-4000-8000-00000000abcd");
@@ -108,20 +108,7 @@ class HookPatienceTest {
     }
 
     @Test
-    void anOlderHookGetsNothingButItsAnswer() throws Exception {
-        try (HookServer server = serve(30);
-                SocketChannel hook = SocketChannel.open(UnixDomainSocketAddress.of(dir.resolve(HookServer.SOCKET)))) {
-            write(hook, "start v1 vm=" + VM + " incoming=0 remains=0 asked=1\n");
-            StartAsked asked = (StartAsked) Await.next(seen);
-
-            assertThat(seen.poll(300, TimeUnit.MILLISECONDS)).isNull();
-            replies.deliver(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
-            assertThat(read(hook)).isEqualTo("allow 50");
-        }
-    }
-
-    @Test
-    void anOlderAgentIsAskedAgainInItsOwnWords() throws Exception {
+    void anAgentThatDoesNotCompareDisksRefusesTheStart() throws Exception {
         new HookFile(dir.resolve("hook"), dir, new Hook(HookMode.ENFORCE, deadline)).keep();
         try (ServerSocketChannel agent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             agent.bind(UnixDomainSocketAddress.of(dir.resolve(HookServer.SOCKET)));
@@ -130,15 +117,8 @@ class HookPatienceTest {
                 assertThat(read(disks)).startsWith("disks v1");
                 write(disks, HookLine.NOT_UNDERSTOOD);
             }
-            try (SocketChannel first = agent.accept()) {
-                assertThat(read(first)).endsWith(HookLine.PATIENT);
-                write(first, HookLine.NOT_UNDERSTOOD);
-            }
-            try (SocketChannel second = agent.accept()) {
-                assertThat(read(second)).matches("start v1 vm=" + VM + " incoming=0 remains=\\d+ asked=\\d+");
-                write(second, "allow 50\n");
-            }
-            assertThat(hook.waitFor()).isZero();
+            assertThat(hook.waitFor()).isEqualTo(1);
+            assertThat(hook.getErrorStream()).asString(StandardCharsets.UTF_8).contains("not-understood");
         }
     }
 }
