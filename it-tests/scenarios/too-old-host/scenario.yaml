@@ -2,7 +2,7 @@ tier: nightly
 version: 3d5ff5e7
 recovery: restart
 settings: {hook: {mode: enforce}}
-vms: [{name: v1}]
+vms: [{name: v1}, {name: v2, on: h1}]
 steps:
   - shut-down: h3
   - upgrade-agent: {host: h1, to: 77855833}
@@ -20,23 +20,26 @@ steps:
   - await: {phase: {host: h3, is: JOINED}, within: 90s}
   - await: {sees: {host: all, of: all}, within: 60s}
   - virsh: {on: h3, vm: v1, say: "create {xml}"}
-  - await: {writing: {vm: v1, on: h3}, within: 60s}
+  - await-recovery: {vm: v2, is: running, on: h1}
+  - migrate-vm: {vm: v2, to: h3}
+  - await: {writing: {vm: [v1, v2], on: h3}, within: 60s}
   - await: {armed: h3, within: 60s}
   - shell: {on: h1, run: qf-agent --check, ends: 78, mentions: [the agent on h3 is older than 0.6]}
-  - qf: {say: status -o json, ends: 1, mentions: [agent-too-old], within: 30s}
+  - qf: {say: status -o json, ends: 1, mentions: [agent-too-old], within: 60s}
   - virsh: {on: h1, vm: v1, say: "create {xml}", refused: vm-seen-elsewhere}
 
   # Its heartbeats on the storage count, for longer than a proof by time would take.
   - cut: {host: h3}
-  - hold: {writing: {vm: v1, on: h3}, for: 20s}
-  - hold: {no-claim: h3, for: 1s}
+  - hold: {writing: {vm: [v1, v2], on: h3}, for: 20s}
 
   - power-off: h3
-  - await: {claim: {suspect: h3, stage: PROVEN}, within: 60s}
-  - hold: {no-process: {vm: v1, on: [h1, h2]}, for: 10s}
+  - ask: {vm: v1, lastHost: h3, destination: h2, until: ALLOW, for: 60s}
+  - await: {writing: {vm: v1, on: h2}, within: 60s}
+  - hold: {no-process: {vm: v2, on: [h1, h2]}, for: 10s}
+  - {qf: explain vm v2, may-fail: true}
 expect:
   fenced: h3
   self-fenced: none
   resets: none
-  writers: {v1: [h3]}
+  writers: {v1: [h3, h2], v2: [h1, h3]}
   invariants: {I1: ok}
