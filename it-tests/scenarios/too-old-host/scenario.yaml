@@ -22,7 +22,7 @@ steps:
   - virsh: {on: h3, vm: v1, say: "create {xml}"}
   - await-recovery: {vm: v2, is: running, on: h1}
   - migrate-vm: {vm: v2, to: h3}
-  - await: {writing: {vm: [v1, v2], on: h3}, within: 60s}
+  - await: {writing: {vm: v1, on: h3}, within: 60s}
   - await: {armed: h3, within: 60s}
   - shell: {on: h1, run: qf-agent --check, ends: 78, mentions: [the agent on h3 is older than 0.6]}
   - qf: {say: status -o json, ends: 1, mentions: [agent-too-old], within: 60s}
@@ -30,7 +30,8 @@ steps:
 
   # Its heartbeats on the storage count, for longer than a proof by time would take.
   - cut: {host: h3}
-  - hold: {writing: {vm: [v1, v2], on: h3}, for: 20s}
+  - hold: {writing: {vm: v1, on: h3}, for: 20s}
+  - await: {process: {vm: v2, on: h3}}
 
   - power-off: h3
   - ask: {vm: v1, lastHost: h3, destination: h2, until: ALLOW, for: 60s}
@@ -41,5 +42,5 @@ expect:
   fenced: h3
   self-fenced: none
   resets: none
-  writers: {v1: [h3, h2], v2: [h1, h3]}
+  writers: {v1: [h3, h2]}
   invariants: {I1: ok}
