@@ -107,7 +107,7 @@ class HttpAgentCallsTest {
         AgentCalls calls = calls(authority.files("coordinator"));
         HostId suspect = new HostId("h2");
         assertThat(on(() -> calls.siblings(cell.address("h1"), suspect, List.of(suspect))))
-                .contains("it answered 404: its agent is too old; upgrade it to release 0.1 or later");
+                .contains("it answered 404: its agent is too old; upgrade it to 0.6.0 first");
         assertThat(cell.agent("h1").received).contains("POST /v1/hosts/h2/siblings");
     }
 

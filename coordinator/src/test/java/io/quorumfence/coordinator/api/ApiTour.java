@@ -130,6 +130,11 @@ final class ApiTour {
         post("remove", "/v1/members/h3", json("{'wish':'remove','by':'ann','why':'sold'}"));
         post("add", "/v1/members/h9", json("{'wish':'add','by':'ann','why':'bought'}"));
         post("done", "/v1/hosts/h2/release", json("{'by':'ann','why':'repaired'}"));
+        rig.cell
+                .agents()
+                .forEach(agent -> agent.calls.put(
+                        "/v1/hosts/h2/power/trust",
+                        body -> Optional.of(JsonObject.of("host", "h2", "wasDistrusted", false))));
         post("asked", "/v1/hosts/h2/power/trust", json("{'by':'ann','why':'new firmware'}"));
         post("answers", "/v1/hosts/h1/evacuations", json("{'destinations':['h2']}"));
     }

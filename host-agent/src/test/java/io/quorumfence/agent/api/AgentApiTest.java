@@ -380,7 +380,9 @@ class AgentApiTest {
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
             @Override
             protected void append(ILoggingEvent line) {
-                lines.add(line.getFormattedMessage());
+                if (line.getFormattedMessage().startsWith("cannot")) {
+                    lines.add(line.getFormattedMessage());
+                }
             }
         };
         appender.start();

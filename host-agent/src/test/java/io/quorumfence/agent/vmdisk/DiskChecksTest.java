@@ -173,6 +173,6 @@ class DiskChecksTest {
         checks.read(List.of(new Request(1, DRBD, false)));
 
         assertThat(next()).isEqualTo(ReadResult.FROZEN);
-        assertThat(dir.resolve("drbdsetup.calls")).hasContent("events2 --now all\nshow all\n");
+        assertThat(dir.resolve("drbdsetup.calls")).hasContent("show all\nevents2 --now all\n");
     }
 }

@@ -294,7 +294,8 @@ final class OperatorAttacks {
         stage.must(stage.await(15_000, () -> stage.leaseLives(3)), "I7", "h3 does not come back");
         List<StatusMessage.Alert> told = Alerts.withSubjects(
                 Objects.requireNonNull(stage.h(3).agent.state()), stage.h(3).nowNs());
-        boolean named = told.stream().anyMatch(alert -> alert.text().contains("(incarnation 2,"));
+        boolean named =
+                told.stream().anyMatch(alert -> String.valueOf(alert.text()).contains("(incarnation 2,"));
         stage.must(named, "QUARANTINE", "h3 waits because of its second life, and says " + told);
         return stage.verdict();
     }

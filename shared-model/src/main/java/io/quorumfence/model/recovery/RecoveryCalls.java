@@ -52,7 +52,7 @@ public final class RecoveryCalls {
     public record Feed(Cursor next, Catalog.Changes changes) {
         /**
          * Whether it comes from an agent before 0.6. Such an agent can publish a definition that its VM has left, and
-         * knows no intents. So recovery uses nothing that it says, while fencing treats its host as any other member.
+         * knows no intents. So no catalog takes what it says, while fencing treats its host as any other member.
          */
         public boolean isTooOld() {
             Catalog.Sync sync = changes.sync();
@@ -73,7 +73,7 @@ public final class RecoveryCalls {
     public record Notice(String code, String text) {}
 
     /**
-     * The answer to a poll. Only the feed must be there, which shows whether the agent is {@link Feed#isTooOld too old}.
+     * The answer to a poll. The nullable parts may be missing if the agent is {@link Feed#isTooOld too old}.
      *
      * @param capabilities see {@link Capability}
      * @param intents those that have changed since the cursor; null before the last page

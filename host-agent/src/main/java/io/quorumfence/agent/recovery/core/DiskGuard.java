@@ -66,6 +66,7 @@ public final class DiskGuard {
 
     private final Map<VmId, Long> releasedNs = new HashMap<>();
     private final Map<HostId, List<VmEntry>> startsOfPeers = new TreeMap<>();
+    private final Map<HostId, Map<VmId, VmEntry>> unmerged = new HashMap<>();
     private RefusalStreak streak = RefusalStreak.NONE;
     private long comparedAt = -1;
 
@@ -178,7 +179,28 @@ public final class DiskGuard {
 
     /** Takes a peer's starts. Call it once this host has that feed's entries, which replace the finished starts. */
     void fetched(HostId peer, Catalog.Changes changes) {
-        startsOfPeers.put(peer, Objects.requireNonNullElse(changes.starts(), List.of()));
+        unmerged.remove(peer);
+        startsOfPeers.put(peer, startsIn(changes));
+    }
+
+    /**
+     * Takes a feed that the catalog does not merge. The VMs that run on the peer count as its starts, or their unknown
+     * disks would refuse every start in the cell.
+     */
+    public void fetchedUnmerged(HostId peer, Catalog.Changes changes) {
+        Map<VmId, VmEntry> entries = unmerged.computeIfAbsent(peer, any -> new TreeMap<>());
+        changes.vms().forEach(entry -> entries.put(entry.vm(), entry));
+        entries.values()
+                .removeIf(entry -> entry.state() != VmEntry.State.RUNNING
+                        || !entry.at().host().equals(peer));
+        startsOfPeers.put(
+                peer,
+                Stream.concat(entries.values().stream(), startsIn(changes).stream())
+                        .toList());
+    }
+
+    private static List<VmEntry> startsIn(Catalog.Changes changes) {
+        return Objects.requireNonNullElse(changes.starts(), List.of());
     }
 
     /** Call it after the scan has been written to the catalog. */

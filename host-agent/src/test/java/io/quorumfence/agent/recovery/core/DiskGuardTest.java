@@ -2,8 +2,11 @@ package io.quorumfence.agent.recovery.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.ChangedVm;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -35,6 +38,25 @@ class DiskGuardTest {
                         profile, new Machine(CoreHost.H1, "", List.of(images), false, false, null, false, List.of()));
         host.core.catalog().merge(Bundle.of(List.of(new Bundle.Vm(entry, host.definition))));
         return entry;
+    }
+
+    @Test
+    void anAgentThatIsTooOldKeepsOthersOffItsDisksAndOnlyOffThose() {
+        VmEntry.Location there = new VmEntry.Location(CoreHost.H1, CoreHost.BOOT, 1);
+        VmProfile profile = VmProfile.plain("db", 1);
+        List<Part> disks = List.of(shared("/a", Part.Use.DISK));
+        VmEntry entry = VmEntry.first(CoreHost.VM, there, profile)
+                .described(profile, new Machine(CoreHost.H1, "", disks, false, false, null, false, List.of()));
+        host.joined.put(CoreHost.H1, new HostEntry(CoreHost.H1, new Incarnation(1, CoreHost.BOOT), false));
+
+        host.core.disks().fetchedUnmerged(CoreHost.H1, new Catalog.Changes(List.of(entry), List.of(), List.of()));
+        host.core.disks().fetchedUnmerged(CoreHost.H1, new Catalog.Changes(List.of(), List.of(), List.of()));
+        assertThat(start(shared("/a", Part.Use.DISK))).isPresent();
+        assertThat(start(shared("/b", Part.Use.DISK))).isEmpty();
+
+        List<VmEntry> ended = List.of(entry.ended(VmEntry.State.STOPPED));
+        host.core.disks().fetchedUnmerged(CoreHost.H1, new Catalog.Changes(ended, List.of(), List.of()));
+        assertThat(start(shared("/a", Part.Use.DISK))).isEmpty();
     }
 
     private Optional<String> start(Part... images) {
@@ -140,10 +162,10 @@ class DiskGuardTest {
         runsOnTheOtherHost(overlay, shared("/base", Part.Use.BACKING));
 
         assertThat(RecoveryCore.publishedParts(
-                        Optional.of(host.entry()), CoreHost.H1, List.of(shared("/base", Part.Use.DISK))))
+                        Optional.of(host.entry()), CoreHost.H2, List.of(shared("/base", Part.Use.DISK))))
                 .contains(overlay);
         assertThat(RecoveryCore.publishedParts(
-                        Optional.of(host.entry()), CoreHost.H1, List.of(shared("/copy", Part.Use.DISK))))
+                        Optional.of(host.entry()), CoreHost.H2, List.of(shared("/copy", Part.Use.DISK))))
                 .isEmpty();
     }
 

@@ -284,7 +284,7 @@ public final class Intents {
         return "an operator has " + verb + " it meanwhile (" + later.author().by() + ")";
     }
 
-    /** The VM's open request, or one about this run that has ended so recently that its outcome is still of interest. */
+    /** The VM's open request, or one about this run that has ended a short time ago. */
     public Optional<Request> recent(VmId vm, long run, long nowNs) {
         return latest(vm, nowNs)
                 .filter(request -> request.outcome().isEmpty()

@@ -78,6 +78,7 @@ final class Feeds {
                 new HostCommand.FetchChanges(peer, cursor),
                 feed -> {
                     if (feed.isTooOld()) {
+                        core.disks().fetchedUnmerged(peer, feed.changes());
                         tried.add(peer);
                         job.failed("its agent is older than 0.6", agenda.nowNs);
                         agenda.after(RETRY_NS, () -> follow(peer, job, feed.next(), fetched));
