@@ -80,7 +80,7 @@ export interface CellStatus {
     alerts: Alert[];
     failover: Failover;
     risks: RiskSummary;
-    migrations?: MigrationProgress[];
+    migrations: MigrationProgress[];
 }
 
 export interface MigrationProgress {
@@ -157,7 +157,7 @@ export interface RiskSummary {
     atRisk: number;
     accepted: number;
     byOlderAgents: number;
-    nextStep: string | null;
+    nextStep: string;
     vms: VmAtRisk[];
 }
 
@@ -231,10 +231,10 @@ export interface Policy {
     afterTimeout: string;
     ready: string;
     resetAfter: string;
-    together?: string[];
-    spread?: string[];
-    prefer?: string[];
-    maintenance?: string;
+    together: string[];
+    spread: string[];
+    prefer: string[];
+    maintenance: string;
 }
 
 export interface VmStory {

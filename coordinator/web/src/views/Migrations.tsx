@@ -8,7 +8,7 @@ const HEAVY_THROTTLE_PERCENT = 50;
 
 /** The migrations that are sending memory: all of them, those from and to a host, or that of one VM. */
 export function Migrations({ cell, host, vm }: { cell: Cell; host?: string; vm?: string }) {
-    const rows = (cell.status.migrations ?? []).filter(
+    const rows = cell.status.migrations.filter(
         (row) => (!host || row.host === host || row.destination === host) && (!vm || row.vm === vm),
     );
     if (!rows.length) return null;

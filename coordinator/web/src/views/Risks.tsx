@@ -26,7 +26,7 @@ export function Risks({ risks }: { risks: RiskSummary }) {
                         ))}
                     </Table>
                     {atRisk > shown.length && <p class="note">Search the VM list for at-risk to see all.</p>}
-                    <Next step={risks.nextStep ?? ""} />
+                    <Next step={risks.nextStep} />
                 </Panel>
             )}
             {accepted > 0 && <p class="note">Risk accepted for {count(accepted, "VM")} that would not come back.</p>}

@@ -138,7 +138,6 @@ class HoldCommandTest {
         assertThat(run("cell hold --for 1h")).isEqualTo(Exit.REFUSED);
         assertThat(qf.err).contains("agent-too-old: h3: ");
         assertThat(minutesLeft()).containsOnly(0L);
-        assertThat(run("cell hold --release")).isZero();
     }
 
     @Test

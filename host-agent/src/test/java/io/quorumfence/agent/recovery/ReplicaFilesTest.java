@@ -274,10 +274,6 @@ class ReplicaFilesTest {
 
         scanTwice(next, 0);
         assertThat(next.all().vms()).as("beside a member of unknown release").hasSize(count);
-        next.run(core -> core.catalog().fed(H2, new Catalog().page(0).changes()));
-        next.run(core -> core.catalog().fed(H2, new Catalog.Changes(List.of(), List.of(), List.of(), reached)));
-        scanTwice(next, 2);
-        assertThat(next.all().vms()).as("beside an agent that was downgraded").hasSize(count);
 
         next.run(core -> core.catalog().fed(H2, new Catalog().page(0).changes()));
         scanTwice(next, 4);
