@@ -54,7 +54,7 @@ class KeeperPortTest {
         try (RandomAccessFile reader = fifo()) {
             KeeperPort first = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);
             Await.until("feeding", () -> first.poll().feeding());
-            first.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, 1234));
+            setExpiry(first, new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, 1234));
             first.storeLatch(new StoreLatch(3));
             KeeperPort second = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);
             assertThat(second.words().keeperPid()).isEqualTo(first.words().keeperPid());
@@ -71,14 +71,14 @@ class KeeperPortTest {
         try (RandomAccessFile reader = fifo()) {
             KeeperPort keeper = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);
             Await.until("feeding", () -> keeper.poll().feeding());
-            keeper.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() - 1, CLOCK.nowNs() - 1));
+            setExpiry(keeper, new SetExpiry(5, CLOCK.nowNs() - 1, CLOCK.nowNs() - 1));
             Await.until("latched", () -> keeper.poll().latchedCounter() == 5);
-            keeper.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, CLOCK.nowNs() + 60 * SECOND));
+            setExpiry(keeper, new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, CLOCK.nowNs() + 60 * SECOND));
             long fed = keeper.words().feeds();
             long tick = keeper.words().tickNs();
             Await.until("three ticks later", () -> keeper.words().tickNs() > tick + SECOND);
             assertThat(keeper.words().feeds()).isEqualTo(fed);
-            keeper.setExpiry(() -> new SetExpiry(6, CLOCK.nowNs() + 60 * SECOND, CLOCK.nowNs() + 60 * SECOND));
+            setExpiry(keeper, new SetExpiry(6, CLOCK.nowNs() + 60 * SECOND, CLOCK.nowNs() + 60 * SECOND));
             Await.until("fed again", () -> keeper.words().feeds() > fed);
             assertThat(keeper.poll().latchedCounter()).isEqualTo(5);
             assertThat(reader.read()).isEqualTo('.');
@@ -89,8 +89,8 @@ class KeeperPortTest {
     void anExpiryOfAnEarlierIncarnationIsDropped() throws Exception {
         KeeperPort keeper = KeeperPort.open(spec(WatchdogKind.NONE), CLOCK);
         Await.until("alive", () -> keeper.isAlive(keeper.words()));
-        keeper.setExpiry(() -> new SetExpiry(5, 700, 600));
-        keeper.setExpiry(() -> new SetExpiry(4, LocalCommand.NO_EXPIRY, 900));
+        setExpiry(keeper, new SetExpiry(5, 700, 600));
+        setExpiry(keeper, new SetExpiry(4, LocalCommand.NO_EXPIRY, 900));
         assertThat(keeper.words().expiryNs()).isEqualTo(700);
         assertThat(keeper.words().leaseEndNs()).isEqualTo(600);
         assertThat(keeper.words().counter()).isEqualTo(5);
@@ -124,7 +124,7 @@ class KeeperPortTest {
             KeeperSpec old = new KeeperSpec(former, now.shm(), now.kind(), now.watchdog(), now.timeout());
             KeeperPort before = KeeperPort.open(old, CLOCK);
             Await.until("feeding", () -> before.poll().feeding());
-            before.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, 1234));
+            setExpiry(before, new SetExpiry(5, CLOCK.nowNs() + 60 * SECOND, 1234));
             long pid = before.words().keeperPid();
 
             KeeperPort after = KeeperPort.open(now, CLOCK);
@@ -168,7 +168,7 @@ class KeeperPortTest {
         try (RandomAccessFile reader = fifo()) {
             KeeperPort keeper = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);
             Await.until("feeding", () -> keeper.poll().feeding());
-            keeper.setExpiry(() -> new SetExpiry(5, CLOCK.nowNs() - 1, CLOCK.nowNs() - 1));
+            setExpiry(keeper, new SetExpiry(5, CLOCK.nowNs() - 1, CLOCK.nowNs() - 1));
             Await.until("latched", () -> keeper.poll().latchedCounter() == 5);
             long dead = keeper.words().keeperPid();
             ProcessHandle.of(dead).orElseThrow().destroyForcibly();
@@ -188,7 +188,7 @@ class KeeperPortTest {
         KeeperSpec spec = new KeeperSpec(
                 run.resolve("no-such"), run.resolve("keeper"), WatchdogKind.NONE, run, Duration.ofSeconds(2));
         KeeperPort keeper = KeeperPort.open(spec, CLOCK);
-        keeper.setExpiry(() -> new SetExpiry(5, 700, 600));
+        setExpiry(keeper, new SetExpiry(5, 700, 600));
         assertThat(keeper.poll().feeding()).isFalse();
         assertThat(KeeperPort.open(spec, CLOCK).words().leaseEndNs()).isEqualTo(600);
     }
@@ -219,5 +219,9 @@ class KeeperPortTest {
             throw new IOException("mkfifo failed");
         }
         return new RandomAccessFile(fifo.toFile(), "rw");
+    }
+
+    private static void setExpiry(KeeperPort keeper, SetExpiry command) {
+        keeper.setExpiry(() -> command);
     }
 }
