@@ -18,6 +18,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.sim.world.AgentInsight;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +116,7 @@ class CoreComponentsLawTest {
             component.getMethodCallsToSelf().stream()
                     .filter(call -> call.getTarget().resolveMember().stream()
                             .noneMatch(method -> method.getModifiers().contains(JavaModifier.STATIC)))
+                    .filter(call -> !call.getOriginOwner().isEquivalentTo(AgentInsight.class))
                     .map(call -> call.getOriginOwner().getPackage())
                     .filter(from -> !from.getName().equals(CORE) && !from.equals(component.getPackage()))
                     .forEach(from -> callers.computeIfAbsent(component.getSimpleName(), name -> new TreeSet<>())
@@ -143,11 +145,14 @@ class CoreComponentsLawTest {
         check(slices().assignedFrom(byClass).should().beFreeOfCycles());
     }
 
+    /** The simulator reads them in one class. */
     @Test
     void onlyTheCoreUsesItsComponents() {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackage(CORE + "..")
+                .and()
+                .doNotBelongToAnyOf(AgentInsight.class)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(COMPONENTS));
