@@ -121,15 +121,7 @@ public final class Requests {
             @Nullable String host,
             @Nullable String from,
             @Nullable String by,
-            @Nullable String why) {
-        public Migration(@Nullable String host, @Nullable String from) {
-            this(host, from, null, null);
-        }
-
-        public Migration(@Nullable String host) {
-            this(host, null);
-        }
-    }
+            @Nullable String why) {}
 
     @JsonInclude(NON_NULL)
     public record VmStart(

@@ -4,7 +4,6 @@ import io.netty.util.NetUtil;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.doctor.Parallel;
 import io.quorumfence.config.TokenLists;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -13,7 +12,7 @@ import java.util.stream.Collectors;
  * Lets root use {@code qf} on a host: gives it the coordinators' addresses and, unless it has a token, one of its own
  * that can only read. Needs none of the cell's keys, and can be repeated.
  */
-public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
+record ClientSetup(CellFile cell, RemoteShell shell) {
     static final String LIST = GeneratedFiles.ETC + "coordinators";
     private static final String TOKEN = "~/.config/quorumfence/token";
     private static final int TOKEN_NAME_MAX = 32;
@@ -57,14 +56,6 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
         });
         return cell.withCoordinators(
                 cell.coordinatorsAmong(host -> found.get(cell.hosts().indexOf(host)), host -> false));
-    }
-
-    void run(List<CellFile.Host> hosts) throws IOException {
-        for (CellFile.Host host : hosts) {
-            steps.step(
-                    "give qf on " + host.id() + " the coordinators, and a read-only token if it has none",
-                    () -> connect(host, cell.coordinators()));
-        }
     }
 
     /** @param up the coordinators that can be reached; the others get a new token with the next qf cell apply */

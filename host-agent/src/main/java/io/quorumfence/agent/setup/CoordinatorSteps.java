@@ -216,7 +216,7 @@ record CoordinatorSteps(CellState state) {
                 }
                 plan.step(
                         "connect qf on " + host.name() + " to the coordinators",
-                        tools -> new ClientSetup(cell, tools.shell(), tools.steps()).connect(host.host(), up));
+                        tools -> new ClientSetup(cell, tools.shell()).connect(host.host(), up));
             }
         }
     }

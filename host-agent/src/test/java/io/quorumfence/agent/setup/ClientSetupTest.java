@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,8 +34,6 @@ class ClientSetupTest {
     @TempDir
     private Path hosts;
 
-    private final List<String> said = new ArrayList<>();
-
     @BeforeEach
     void twoCoordinators() throws IOException {
         for (String host : List.of("h1", "h2")) {
@@ -59,7 +56,7 @@ class ClientSetupTest {
             assertThat(run.code()).as(run.complaint()).isZero();
             return run.out();
         };
-        new ClientSetup(CELL, shell, new Steps(false, said::add, question -> true)).run(CELL.hosts());
+        CELL.hosts().forEach(host -> new ClientSetup(CELL, shell).connect(host, CELL.coordinators()));
     }
 
     @Test
@@ -85,7 +82,6 @@ class ClientSetupTest {
         assertThat(hosts.resolve("h3/coordinators"))
                 .content()
                 .endsWith("1:8080 # ssh root@h1\nhttps://127.0.0.2:8080 # ssh root@h2\n");
-        assertThat(said).noneMatch(line -> line.contains("secret"));
     }
 
     @Test

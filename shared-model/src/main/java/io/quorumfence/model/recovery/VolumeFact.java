@@ -1,9 +1,7 @@
 package io.quorumfence.model.recovery;
 
-import io.quorumfence.model.HostId;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -92,11 +90,6 @@ public enum VolumeFact {
                 .or(() -> Optional.ofNullable(here.facts().get(NEEDS_HOOK))
                         .map(why -> here.flawed(Part.Flaw.CLOSED, why)))
                 .orElse(here);
-    }
-
-    /** For a host whose agent compares no facts: why its replica may be old, going by the host's id. */
-    public static Optional<String> outdatedOn(HostId host, Part part) {
-        return outdated(part, Map.of(READ_REPLICAS, host.value().toLowerCase(Locale.ROOT)));
     }
 
     private static Optional<String> outdated(Part part, Map<VolumeFact, String> here) {
