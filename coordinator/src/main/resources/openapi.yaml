@@ -1504,7 +1504,7 @@ components:
         vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
         estimate: {$ref: "#/components/schemas/MigrationEstimate"}
     StorageAnswer:
-      description: Whether a storage that runs on a host can do without that host now. 
+      description: Whether a storage that runs on a host can do without that host now.
       type: object
       required: [host, storage, mayGo, text]
       properties:
@@ -1532,7 +1532,7 @@ components:
           enum: [measured, link, assumed]
           description: The rate is that of the host's latest migration, the speed of its link, or 1 Gbit/s
     MigrationProgress:
-      description: A migration that recovery has ordered and that is sending memory. 
+      description: A migration that recovery has ordered and that is sending memory.
       type: object
       required: [vm, name, host, destination, totalBytes, remainingBytes, bytesPerSecond, dirtyBytesPerSecond,
                  throttlePercent, elapsedMs, sinceProgressMs]

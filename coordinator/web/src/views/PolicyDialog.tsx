@@ -26,13 +26,13 @@ const FIELDS: Record<Name, [label: string, hint?: string | string[]]> = {
 };
 const NAMES = Object.keys(FIELDS) as Name[];
 
-function toText(value: Policy[Name]): string {
+function toText(value: Policy[Name] | undefined): string {
     if (typeof value === "boolean") return value ? "yes" : "no";
     return Array.isArray(value) ? value.join(", ") : String(value ?? "");
 }
 
 /** Only a VM's name may contain a blank. */
-function fromText(name: Name, text: string, before: Policy[Name]): Policy[Name] {
+function fromText(name: Name, text: string, before: Policy[Name] | undefined): Policy[Name] {
     if (typeof before === "boolean") return text === "yes";
     if (typeof before === "number") return Number(text);
     return Array.isArray(before)
