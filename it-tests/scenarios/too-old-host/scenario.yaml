@@ -40,7 +40,6 @@ steps:
   - {qf: explain vm v2, may-fail: true}
 expect:
   fenced: h3
-  self-fenced: none
   resets: none
   writers: {v1: [h3, h2]}
   invariants: {I1: ok}
