@@ -126,7 +126,7 @@ final class HostViews {
                 own.isPresent() ? Map.of() : lastVmNames(host, view),
                 own.map(AgentStatus::cluster).map(HostViews::cluster).orElse(null),
                 view.sightsOf(host).stream().map(sight -> sighting(sight, view)).toList(),
-                picture.hosts().get(host),
+                Objects.requireNonNull(picture.hosts().get(host)),
                 own.map(status -> status.version() == null ? "before 0.4" : status.version())
                         .orElse(null));
     }

@@ -41,7 +41,7 @@ final class Explanations {
         if (host != null && host.state() != HostState.UP) {
             lines.add(host.text());
         }
-        suspension(host).ifPresent(lines::add);
+        Optional.ofNullable(host).flatMap(Explanations::suspension).ifPresent(lines::add);
         if (!story.failedStarts().isEmpty() && !story.historyTrouble().isEmpty()) {
             story.failedStarts()
                     .forEach(failed -> lines.add("It failed " + Phrases.count(failed.count(), "time") + " on "
@@ -122,8 +122,8 @@ final class Explanations {
     }
 
     static String observer(Host host, Host.Sighting seen) {
-        boolean isExplained = (host.condition().state() == HostState.FENCED
-                || host.condition().suspendedForMs() != null);
+        boolean isExplained =
+                host.condition().state() == HostState.FENCED || host.condition().suspendedForMs() != null;
         return seen.who() + (seen.suspected() ? " suspects it." : " does not suspect it.") + " Last seen on storage: "
                 + Text.age(seen.storageAgeMs()) + ", on the network: " + Text.age(seen.networkAgeMs()) + "."
                 + Phrases.ended(
