@@ -49,10 +49,10 @@ class RebootRoundTest {
                 hosts,
                 List.of(),
                 new Failover(1, 1, null, 0, "", null, null),
-                new RiskSummary(0, 0, 0, List.of(), null),
+                new RiskSummary(0, 0, 0, List.of(), ""),
                 null,
-                null,
-                null);
+                "restart",
+                List.of());
         List<Recovery.DrainedHost> drains = Stream.of(drained)
                 .map(host -> new Recovery.DrainedHost(host, "root", RebootRound.WHY, null, null))
                 .toList();

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.coordinator.view.BatchAnswer;
+import io.quorumfence.coordinator.view.Failover;
 import io.quorumfence.coordinator.view.Host;
+import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostDetail;
+import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.Problem;
 import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.SelfFencing;
 import io.quorumfence.coordinator.view.Status;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmState;
@@ -41,9 +45,20 @@ class ApiReaderTest {
                 Map.of("id", "db"),
                 null,
                 List.of(),
-                null,
+                new HostCondition(
+                        "h1", HostState.UP, "", "", SelfFencing.UNAVAILABLE, false, 0, List.of(), null, false),
                 null);
-        HostDetail detail = new HostDetail(host, "c", null, null, null, null, List.of(), List.of(), null, List.of(vm));
+        HostDetail detail = new HostDetail(
+                host,
+                "c",
+                new Failover(1, 1, null, 0, "", null, null),
+                null,
+                null,
+                null,
+                List.of(),
+                List.of(),
+                null,
+                List.of(vm));
         Receipts.VmClass changed = new Receipts.VmClass("id", "ignore", List.of("h2"));
         Problem problem = new Problem("t", "Title.", 409, "code", "detail", false, null);
         BatchAnswer batch = new BatchAnswer(
