@@ -35,7 +35,7 @@ public final class DiskUsers {
 
     private final Map<VmId, VmEntry> entries = new HashMap<>();
     private final Map<VmId, VmEntry> wanted = new TreeMap<>();
-    private @Nullable Set<String> needs;
+    private final Map<HostId, Set<String>> needs = new HashMap<>();
     private @Nullable List<VmEntry> contested;
 
     DiskUsers(List<VmEntry> entries) {
@@ -57,7 +57,7 @@ public final class DiskUsers {
     }
 
     void remove(VmId vm) {
-        needs = null;
+        needs.clear();
         contested = null;
         wanted.remove(vm);
         Stream.ofNullable(entries.remove(vm))
@@ -70,15 +70,20 @@ public final class DiskUsers {
                 }));
     }
 
-    /** The images of all VMs that their owners have not stopped. Later changes do not show in the result. */
-    public Set<String> needs() {
-        if (needs == null) {
-            needs = wanted.values().stream()
-                    .flatMap(DiskUsers::images)
-                    .map(Part::need)
-                    .collect(Collectors.toUnmodifiableSet());
-        }
-        return needs;
+    /**
+     * The images of all VMs that their owners have not stopped, without the local ones of other hosts. Later changes do
+     * not show in the result.
+     */
+    public Set<String> needsOn(HostId host) {
+        return needs.computeIfAbsent(
+                host,
+                any -> wanted.values().stream()
+                        .flatMap(entry -> images(entry)
+                                .filter(part -> entry.home().equals(host)
+                                        || entry.machine() == null
+                                        || !places(part).isEmpty()))
+                        .map(Part::need)
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 
     /** Each pair of running VMs where one writes an image that the other uses, once for each such image. */
@@ -162,7 +167,7 @@ public final class DiskUsers {
             // An entry without a machine does not say how a VM uses a path.
             return (one == Part.Use.DISK || two == Part.Use.DISK) && runs.test(other.entry);
         }
-        // A write to a backing file corrupts its overlay. The start check skips the overlays in needs().
+        // A write to a backing file corrupts its overlay. The start check skips the overlays in needsOn().
         boolean dependsOnIt = two.writesDisk() || other.entry.state() != VmEntry.State.STOPPED;
         return runs.test(other.entry) || (one.writesDisk() && dependsOnIt && other.entry.run() > mine.entry.stamp());
     }

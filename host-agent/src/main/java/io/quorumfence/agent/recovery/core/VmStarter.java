@@ -171,7 +171,7 @@ public final class VmStarter {
                         machine.parts(),
                         Stream.concat(machine.leftovers().stream(), disks.refusedClones(entry))
                                 .toList(),
-                        catalog.entries().diskUsers().needs(),
+                        catalog.entries().diskUsers().needsOn(self),
                         proof));
     }
 
