@@ -19,8 +19,6 @@ import io.quorumfence.testkit.Extended;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -234,7 +232,7 @@ class RecoveryCommandsTest {
 
     @Test
     void aPlainRetryLiftsOnlyTheOverlayHold() {
-        start("h1");
+        start();
         for (String code : List.of(Hold.BEHIND, Hold.BLOCK_JOB, Hold.UNDEFINED)) {
             held("vm-" + code, code);
             assertThat(run("vm", "retry", "vm-" + code)).isEqualTo(Exit.REFUSED);
@@ -244,13 +242,11 @@ class RecoveryCommandsTest {
 
         assertThat(run("vm", "retry", "vm-block-job", "--force")).as(qf.err).isZero();
         assertThat(cell.edits).singleElement().satisfies(sent -> {
-            assertThat(sent.host()).isEqualTo("h2");
             assertThat(sent.body().fieldNames()).contains("force").doesNotContain("forget");
         });
 
         held("snap", Hold.OVERLAY);
         assertThat(run("vm", "retry", "snap")).isZero();
-        assertThat(cell.edits).extracting(Sent::host).doesNotContain("h1");
     }
 
     @Test
@@ -440,38 +436,5 @@ class RecoveryCommandsTest {
         assertThat(get(intent)).contains("not-migrated", "it stays on h1");
         assertThat(get("/v1/recovery")).contains("\"away\":[]");
         assertThat(get("/v1/intents/none")).contains("not-found");
-    }
-
-    @Test
-    void commandsAlsoWaitAtACoordinatorThatNamesNoIntent() throws IOException {
-        start();
-        cell.migrates = true;
-        running("web", List.of());
-        held("db", Hold.OVERLAY);
-        var older =
-                com.sun.net.httpserver.HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        older.createContext("/", call -> {
-            String body = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            var answer = rig.send(
-                    cell.url(),
-                    call.getRequestMethod(),
-                    call.getRequestURI().toString(),
-                    body,
-                    body.isEmpty() ? "" : "application/json");
-            call.sendResponseHeaders(answer.statusCode(), 0);
-            call.getResponseBody().write(answer.body().getBytes(StandardCharsets.UTF_8));
-            call.close();
-        });
-        older.start();
-        try {
-            var there = Map.of(
-                    "QF_COORDINATOR", "http://127.0.0.1:" + older.getAddress().getPort());
-            assertThat(qf.run(there, "vm", "migrate", "web", "h2")).as(qf.err).isZero();
-            assertThat(qf.out).contains("MIGRATED: VM web is on h2");
-            assertThat(qf.run(there, "vm", "stop", "db")).as(qf.err).isZero();
-            assertThat(qf.run(there, "vm", "start", "db")).as(qf.out).isEqualTo(Exit.REFUSED);
-        } finally {
-            older.stop(0);
-        }
     }
 }

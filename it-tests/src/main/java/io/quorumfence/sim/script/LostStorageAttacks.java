@@ -27,7 +27,7 @@ final class LostStorageAttacks {
                         "storageless-bystander",
                         "such a host could get a dead peer's VM",
                         LostStorageAttacks::bystander),
-                attack("storageless-granted", "it has an ordinary permit of recovery", LostStorageAttacks::granted),
+                new Attack("storageless-granted", "it has an ordinary permit of recovery", LostStorageAttacks::granted),
                 attack(
                         "storageless-redeemed",
                         "it has a direct permit, and its start fails",
@@ -90,8 +90,12 @@ final class LostStorageAttacks {
         cell.stage.must(cell.runs(VM) && !hasPermit(cell, 2), "I7", "h2 keeps its permit");
     }
 
-    private static void granted(RecoveryStage cell) {
+    /** A host whose hook does not enforce takes no direct permit. */
+    private static String granted() {
+        RecoveryStage cell = new RecoveryStage(4, false, SimOwners.Setup.PLAIN);
+        cell.stage.cell.disks.turnOn(Optional.of(DiskAttacks.LOST));
         loseStoragesOfDestination(cell, () -> hasPermit(cell, 2));
+        return cell.stage.verdict();
     }
 
     private static void redeemed(RecoveryStage cell) {
