@@ -28,6 +28,7 @@ import io.quorumfence.agent.setup.RemoteShell;
 import io.quorumfence.agent.setup.Steps;
 import io.quorumfence.agent.setup.StoredCellFile;
 import io.quorumfence.config.HookMode;
+import io.quorumfence.model.CellId;
 import io.quorumfence.terminal.Terminal;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -85,8 +86,8 @@ public final class CellSetupCommand {
                 description = "the cell's keys; default CELL-keys beside the file, or without a file in your home")
         private @Nullable Path directory;
 
-        CellKeys of(@Nullable Path file, CellFile cell) {
-            String name = cell.cell() + "-keys";
+        CellKeys of(@Nullable Path file, CellId cell) {
+            String name = cell + "-keys";
             Path usual = file == null ? Path.of(System.getProperty("user.home"), name) : file.resolveSibling(name);
             return new CellKeys(Objects.requireNonNullElse(directory, usual).toAbsolutePath());
         }
@@ -106,7 +107,7 @@ public final class CellSetupCommand {
             @Mixin KeyDirectory keys) {
         return Operation.reported(spec, () -> {
             CellFile cell = CellFile.read(file);
-            new CellInit(cell, keys.of(file, cell), RemoteShell.overSsh(), steps(consent)).run();
+            new CellInit(cell, keys.of(file, cell.cell()), RemoteShell.overSsh(), steps(consent)).run();
             return 0;
         });
     }
@@ -172,7 +173,7 @@ public final class CellSetupCommand {
             ApplyReport report = new ApplyReport();
             try {
                 CellFile cell = read(target.file);
-                return new CellApply(cell, keys.of(target.file, cell), RemoteShell.overSsh(), steps)
+                return new CellApply(cell, keys.of(target.file, cell.cell()), RemoteShell.overSsh(), steps)
                                 .run(options, report)
                         ? 0
                         : 1;
@@ -235,7 +236,7 @@ public final class CellSetupCommand {
         return Operation.reported(spec, () -> {
             Path file = words.size() == 2 ? Path.of(words.get(0)) : null;
             CellFile cell = read(file);
-            new HostRejoin(cell, keys.of(file, cell), RemoteShell.overSsh(), steps(consent))
+            new HostRejoin(cell, keys.of(file, cell.cell()), RemoteShell.overSsh(), steps(consent))
                     .run(cell.host(words.get(words.size() - 1)), replaceAuthority);
             return 0;
         });
@@ -270,13 +271,8 @@ public final class CellSetupCommand {
             @Mixin Consent consent,
             @Mixin KeyDirectory keys) {
         return Operation.reported(spec, () -> {
-            CellRestore restore =
-                    new CellRestore(archive, Optional.ofNullable(file).map(CellFile::read));
-            restore.run(
-                    keys.of(archive, restore.cell()),
-                    Objects.requireNonNullElse(off, Set.of()),
-                    RemoteShell.overSsh(),
-                    steps(consent));
+            new CellRestore(archive, Optional.ofNullable(file).map(CellFile::read), cell -> keys.of(archive, cell))
+                    .run(Objects.requireNonNullElse(off, Set.of()), RemoteShell.overSsh(), steps(consent));
             return 0;
         });
     }
@@ -290,10 +286,13 @@ public final class CellSetupCommand {
             @Option(names = "--rebuild", description = "derive a lost file from this host's configuration")
                     boolean rebuild,
             @Option(names = "--archive", paramLabel = "ARCHIVE", description = "the copy in this backup") @Nullable
-                    Path archive) {
+                    Path archive,
+            @Mixin KeyDirectory keys) {
         return Operation.reported(spec, () -> {
             if (archive != null) {
-                return print(StoredCellFile.inArchive(archive).text().stripTrailing());
+                return print(StoredCellFile.inArchive(archive, cell -> keys.of(archive, cell))
+                        .text()
+                        .stripTrailing());
             }
             if (rebuild) {
                 return print(RebuiltCellFile.ofThisHost().stripTrailing());

@@ -5,6 +5,7 @@ import io.quorumfence.agent.recovery.ArchivedVms;
 import io.quorumfence.agent.recovery.runner.ReplicaFiles;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.file.DurableFiles;
+import io.quorumfence.model.CellId;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.Json;
 import java.io.ByteArrayInputStream;
@@ -17,13 +18,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
 
 /**
- * What {@code qf cell backup} writes: a line that names the format, and this record as JSON, in one gzip stream. The
- * stream's checksum shows a cut or damaged archive.
+ * What {@code qf cell backup} writes: one gzip stream with a line that names the format, a line with the cell's name,
+ * and this record as compressed JSON in an {@link ArchiveSeal}. The stream's checksum shows a cut or damaged archive.
+ * Format 1 has the plain JSON after its first line.
  *
  * @param made when, and on which host
  * @param cellFile the JSON of an {@link AppliedFile}
@@ -44,7 +47,9 @@ record CellArchive(
         ArchivedVms vms,
         List<String> reminders) {
     private static final String KIND = "Quorumfence cell archive, format ";
-    private static final String FORMAT = "1\n";
+    private static final String PLAIN = "1";
+    private static final String SEALED = "2";
+    private static final int LINE_MAX = 256;
     private static final int BYTES_MAX = 1 << 30;
 
     /** @param owner as chown takes it, with the group */
@@ -77,13 +82,12 @@ record CellArchive(
 
     /** Only this user can read the file. It appears whole or not at all. */
     void write(Path file) throws IOException {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        try (OutputStream out = new GZIPOutputStream(packed)) {
-            out.write((KIND + FORMAT + Json.encode(Messages.toMap(this)) + "\n").getBytes(StandardCharsets.UTF_8));
-        }
+        byte[] json = Json.encode(Messages.toMap(this)).getBytes(StandardCharsets.UTF_8);
+        String head = KIND + SEALED + "\n" + StoredCellFile.of(applied()).file().cell() + "\n";
+        byte[] packed = packed(head, ArchiveSeal.sealed(packed("", json), authority));
         Path part = Path.of(file + ".part");
         try {
-            DurableFiles.write(part, new ByteArrayInputStream(packed.toByteArray()), DurableFiles.PRIVATE);
+            DurableFiles.write(part, new ByteArrayInputStream(packed), DurableFiles.PRIVATE);
             DurableFiles.rename(part, file);
         } catch (IOException e) {
             Files.deleteIfExists(part);
@@ -91,8 +95,21 @@ record CellArchive(
         }
     }
 
-    /** Throws a {@link StartException} that names the cause unless the file is a whole archive. */
-    static CellArchive read(Path file) {
+    private static byte[] packed(String head, byte[] body) throws IOException {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(packed)) {
+            out.write(head.getBytes(StandardCharsets.UTF_8));
+            out.write(body);
+        }
+        return packed.toByteArray();
+    }
+
+    /**
+     * Throws a {@link StartException} that names the cause unless the file is a whole archive that the keys open.
+     *
+     * @param keys the key directory of the cell that the archive names
+     */
+    static CellArchive read(Path file, Function<CellId, CellKeys> keys) {
         boolean isArchive = false;
         try (InputStream raw = Files.newInputStream(file);
                 InputStream in = new GZIPInputStream(raw)) {
@@ -100,10 +117,19 @@ record CellArchive(
             if (!isArchive) {
                 throw new ZipException();
             }
-            if (!follows(in, FORMAT)) {
+            String format = line(in);
+            if (format.equals(PLAIN)) {
+                return ReplicaFiles.read(in.readNBytes(BYTES_MAX), CellArchive.class);
+            }
+            if (!format.equals(SEALED)) {
                 throw new StartException(file + " is from a later release; install that release to restore it");
             }
-            return ReplicaFiles.read(in.readNBytes(BYTES_MAX), CellArchive.class);
+            String cell = line(in);
+            byte[] sealed = in.readNBytes(BYTES_MAX); // to its end, so that damage is not taken for other keys
+            byte[] opened = ArchiveSeal.opened(sealed, keys.apply(new CellId(cell)));
+            try (InputStream json = new GZIPInputStream(new ByteArrayInputStream(opened))) {
+                return ReplicaFiles.read(json.readNBytes(BYTES_MAX), CellArchive.class);
+            }
         } catch (IOException e) {
             if (isArchive) {
                 throw new StartException(file + " is cut off or damaged; use another copy", e);
@@ -112,6 +138,14 @@ record CellArchive(
                     ? new StartException(file + " is not an archive of qf cell backup, or its beginning is damaged", e)
                     : StartException.unreadable("cannot read " + Causes.ofFile(file, e), e);
         }
+    }
+
+    private static String line(InputStream in) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = in.read(); next >= 0 && next != '\n' && line.length() < LINE_MAX; next = in.read()) {
+            line.append((char) next);
+        }
+        return line.toString();
     }
 
     private static boolean follows(InputStream in, String text) throws IOException {

@@ -66,7 +66,7 @@ public final class CellBackup {
                 .write(file);
         gaps.forEach(gap -> out.accept("warning: " + gap));
         out.accept("Wrote " + file + " with " + Phrases.count(vms.names().size(), "VM")
-                + ". It holds secrets. Keep it off the hosts, as you do the key directory.");
+                + ". Only the key directory opens it. Keep both off the hosts.");
         return gaps.isEmpty();
     }
 

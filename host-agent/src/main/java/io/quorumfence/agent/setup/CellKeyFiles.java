@@ -18,6 +18,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
@@ -206,8 +207,12 @@ public final class CellKeyFiles {
             throw new IOException(
                     cell.resolve("ca.key") + " is missing. If it is lost, see docs/reference/security.md#keys");
         }
-        String text = SmallFile.text(cell.resolve("ca.key")).replaceAll("-----[A-Z ]+-----|\\s", "");
-        return KeyFactory.getInstance("EC")
+        return privateKey(SmallFile.text(cell.resolve("ca.key")));
+    }
+
+    static ECPrivateKey privateKey(String pem) throws GeneralSecurityException {
+        String text = pem.replaceAll("-----[A-Z ]+-----|\\s", "");
+        return (ECPrivateKey) KeyFactory.getInstance("EC")
                 .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(text)));
     }
 

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
+import java.security.interfaces.ECPrivateKey;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -26,6 +28,9 @@ public record CellKeys(Path directory) {
 
     /** The certificates of the authorities that this directory's authority replaces. */
     static final String RETIRED = "ca.retired.pem";
+
+    /** The keys of those authorities, which open the archives from their time. */
+    private static final String RETIRED_KEYS = "ca.retired.key";
 
     /** For a plan that needs no keys. */
     static final CellKeys NONE = new CellKeys(Path.of("/dev/null"));
@@ -109,12 +114,30 @@ public record CellKeys(Path directory) {
      */
     void replaceAuthority(Map<String, String> kept) throws IOException {
         CellKeyFiles.createPrivate(directory.resolve(CellKeyFiles.CELL));
+        if (Files.exists(shared("ca.key"))) {
+            DurableFiles.replace(shared(RETIRED_KEYS), authorityKeysText(), "rw-------");
+        }
         // Without its certificate the directory signs for no host, so an interruption leaves no mixture in use.
         Files.deleteIfExists(shared("ca.pem"));
         for (Map.Entry<String, String> file : kept.entrySet()) {
             DurableFiles.replace(shared(file.getKey()), file.getValue(), "rw-------");
         }
         change("make an authority", CellKeyFiles::makeSuccessor);
+    }
+
+    /** The authority's key, and those that it has replaced. None if the directory is not there. */
+    List<ECPrivateKey> authorityKeys() throws IOException, GeneralSecurityException {
+        List<ECPrivateKey> keys = new ArrayList<>();
+        for (String pem : authorityKeysText().split("(?=-----BEGIN)", -1)) {
+            if (!pem.isBlank()) {
+                keys.add(CellKeyFiles.privateKey(pem));
+            }
+        }
+        return keys;
+    }
+
+    private String authorityKeysText() throws IOException {
+        return KeyState.text(shared("ca.key")) + KeyState.text(shared(RETIRED_KEYS));
     }
 
     void adopt(FencingKey key) throws IOException {

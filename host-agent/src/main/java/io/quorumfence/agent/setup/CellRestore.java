@@ -4,6 +4,7 @@ import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.doctor.Parallel;
 import io.quorumfence.agent.recovery.StoredCatalog;
+import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Lets {@link CellInit} make a cell on blank hosts, with the contents of an archive. Blocks. */
@@ -33,20 +35,21 @@ public final class CellRestore {
     private final CellArchive archive;
     private final CellFile before;
     private final CellFile cell;
+    private final CellKeys keys;
 
-    /** @param changed the cell file for other hosts or storages; by default that of the archive */
-    public CellRestore(Path file, Optional<CellFile> changed) {
-        archive = CellArchive.read(file);
+    /**
+     * @param changed the cell file for other hosts or storages; by default that of the archive
+     * @param keysOf the key directory of a cell
+     */
+    public CellRestore(Path file, Optional<CellFile> changed, Function<CellId, CellKeys> keysOf) {
+        archive = CellArchive.read(file, keysOf);
         before = StoredCellFile.of(archive.applied()).file();
         cell = changed.orElse(before);
-    }
-
-    public CellFile cell() {
-        return cell;
+        keys = keysOf.apply(before.cell());
     }
 
     /** @param off the archive's hosts that the cell file has dropped or moved, and that stay switched off */
-    public void run(CellKeys keys, Set<String> off, RemoteShell shell, Steps steps) throws IOException {
+    public void run(Set<String> off, RemoteShell shell, Steps steps) throws IOException {
         Steps.refuseIfAny(mismatches(KeyState.of(keys), off));
         steps.say("Restoring cell " + cell.cell() + " from " + archive + ".");
         List<HostSurvey> surveys = Parallel.map(cell.hosts(), host -> survey(host, shell));
@@ -58,7 +61,7 @@ public final class CellRestore {
             Steps.refuseIfAny(List.of("there is an agent.yaml on " + Phrases.list(members) + ", so the cell may run."
                     + " A restore needs all hosts freshly installed. While one member is left, use qf cell rejoin"));
         }
-        Contents contents = new Contents(surveys, keys);
+        Contents contents = new Contents(surveys);
         new CellInit(cell, keys, shell, steps).run(Optional.of(contents));
         if (!steps.dryRun()) {
             cell.hosts().forEach(host -> shell.run(host, "rm -f " + UNFINISHED));
@@ -103,12 +106,10 @@ public final class CellRestore {
     /** The archive's part in the plan, for these hosts. */
     private final class Contents implements CellInit.Archived {
         private final List<HostSurvey> surveys;
-        private final CellKeys keys;
         private final Set<VmId> defined;
 
-        Contents(List<HostSurvey> surveys, CellKeys keys) {
+        Contents(List<HostSurvey> surveys) {
             this.surveys = surveys;
-            this.keys = keys;
             defined = surveys.stream()
                     .flatMap(survey -> survey.values("vm").stream())
                     .map(VmId::of)

@@ -29,7 +29,7 @@ record KeyState(Path directory, String macKey, String nextMacKey, String authori
                 text(keys.shared(CellKeys.RETIRED)));
     }
 
-    private static String text(Path file) throws IOException {
+    static String text(Path file) throws IOException {
         return Files.exists(file) ? SmallFile.text(file) : "";
     }
 

@@ -3,6 +3,7 @@ package io.quorumfence.agent.setup;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.doctor.Parallel;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.model.CellId;
 import io.quorumfence.yaml.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Finds the applied cell file for a command that was given none. Blocks. */
@@ -48,8 +50,8 @@ public final class StoredCellFile {
     }
 
     /** The copy in an archive of {@code qf cell backup}. */
-    public static StoredCellFile inArchive(Path archive) {
-        return of(CellArchive.read(archive).applied());
+    public static StoredCellFile inArchive(Path archive, Function<CellId, CellKeys> keys) {
+        return of(CellArchive.read(archive, keys).applied());
     }
 
     static StoredCellFile of(AppliedFile copy) {

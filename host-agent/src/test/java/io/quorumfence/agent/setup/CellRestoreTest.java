@@ -12,8 +12,10 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmProfile;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,11 +25,14 @@ import java.security.cert.CertificateParsingException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,8 +72,8 @@ class CellRestoreTest {
 
     private void restore(CellKeys keys, Optional<String> file, Set<String> off) throws IOException {
         cell.said.clear();
-        new CellRestore(archive, file.map(text -> FakeCell.parse("cell.yaml", text)))
-                .run(keys, off, cell, new Steps(false, cell.said::add, question -> true));
+        new CellRestore(archive, file.map(text -> FakeCell.parse("cell.yaml", text)), any -> keys)
+                .run(off, cell, new Steps(false, cell.said::add, question -> true));
     }
 
     private void restore() throws IOException {
@@ -180,8 +185,8 @@ class CellRestoreTest {
             }
             return cell.run(host, script);
         };
-        assertThatThrownBy(() -> new CellRestore(archive, Optional.empty())
-                        .run(cell.keys, Set.of(), living, new Steps(false, cell.said::add, question -> true)))
+        assertThatThrownBy(() -> new CellRestore(archive, Optional.empty(), any -> cell.keys)
+                        .run(Set.of(), living, new Steps(false, cell.said::add, question -> true)))
                 .hasMessage("the cell still runs");
         assertThat(Stream.of("tokens", "agent.yaml", "restore-unfinished", CATALOG))
                 .noneMatch(name -> Files.exists(cell.file("h1", name).normalize()));
@@ -203,8 +208,39 @@ class CellRestoreTest {
     }
 
     @Test
+    void theFileShowsNothingButTheCellsName() throws IOException {
+        byte[] content;
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(archive))) {
+            content = in.readAllBytes();
+        }
+        String text = new String(content, StandardCharsets.ISO_8859_1);
+        String head = "Quorumfence cell archive, format 2\nc1\n";
+        assertThat(text).startsWith(head).doesNotContain("$secret", "anna", "noon on h1");
+        // Nor is it merely compressed once more.
+        assertThatThrownBy(() -> new GZIPInputStream(new ByteArrayInputStream(content, head.length(), content.length)))
+                .isInstanceOf(ZipException.class);
+    }
+
+    @Test
+    void aHostsOwnKeysDoNotOpenIt() throws IOException {
+        Path stolen = Files.createDirectories(directory.resolve("stolen").resolve(CellKeyFiles.CELL));
+        Files.copy(cell.file("h1", "tls/host.key"), stolen.resolve("ca.key"));
+        Files.copy(cell.file("h1", "tls/ca.pem"), stolen.resolve("ca.pem"));
+        Files.copy(cell.file("h1", "mac.key"), stolen.resolve("mac.key"));
+        assertThatThrownBy(() -> CellArchive.read(archive, any -> new CellKeys(directory.resolve("stolen"))))
+                .hasMessageContaining("with other keys");
+    }
+
+    @Test
+    void theKeyDirectoryStillOpensItAfterItsAuthorityWasReplacedTwice() throws IOException {
+        cell.keys.replaceAuthority(Map.of());
+        cell.keys.replaceAuthority(Map.of());
+        assertThat(CellArchive.read(archive, any -> cell.keys).made()).isEqualTo("noon on h1");
+    }
+
+    @Test
     void anArchiveOfFormat1OpensWhole() throws IOException {
-        CellArchive old = CellArchive.read(Path.of("src/test/resources/cell-archive-1.gz"));
+        CellArchive old = CellArchive.read(Path.of("src/test/resources/cell-archive-1.gz"), any -> CellKeys.NONE);
         assertThat(StoredCellFile.of(old.applied()).file().hosts()).hasSize(3);
         assertThat(old.reminders()).singleElement().asString().contains("qf vm class");
         assertThat(old.tokens()).contains("anna read");
@@ -223,7 +259,8 @@ class CellRestoreTest {
         assertUnreadable(CELL.getBytes(StandardCharsets.UTF_8), "is not an archive");
         assertUnreadable(packed(CELL.repeat(9)), "is not an archive");
         assertUnreadable(packed("Quorumfence cell archive, format 12\n{}"), "from a later release");
-        assertThatThrownBy(() -> CellArchive.read(directory.resolve("none"))).hasMessageContaining("cannot read");
+        assertThatThrownBy(() -> CellArchive.read(directory.resolve("none"), any -> CellKeys.NONE))
+                .hasMessageContaining("cannot read");
     }
 
     @Test
@@ -235,7 +272,7 @@ class CellRestoreTest {
 
     private void assertUnreadable(byte[] content, String why) throws IOException {
         Files.write(archive, content);
-        assertThatThrownBy(() -> CellArchive.read(archive))
+        assertThatThrownBy(() -> CellArchive.read(archive, any -> cell.keys))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining(why);
     }

@@ -37,7 +37,7 @@ class ReleasedSetupFilesTest {
 
     @Test
     void theArchiveThat060WroteOpensWhole() throws IOException {
-        CellArchive archive = CellArchive.read(directory.resolve("backup.gz"));
+        CellArchive archive = CellArchive.read(directory.resolve("backup.gz"), any -> CellKeys.NONE);
         List<byte[]> keys =
                 archive.firmwareKeys().stream().map(Base64.getDecoder()::decode).toList();
 
