@@ -12,6 +12,7 @@
 #include "rawclock.h"
 
 #define GLASS_MAX_S 3600U
+#define AGENT_CONF "/etc/quorumfence/agent.yaml"
 
 /* The text of a small file of root's, terminated. False with errno; EBADMSG: too large, or others may write it. */
 static bool read_small(const char *path, char *into, size_t room) {
@@ -61,8 +62,11 @@ enum conf_read conf_read(const char *path, struct hook_conf *conf) {
     char text[1024];
     char word[32];
     uint64_t number = 0;
-    if (!read_small(path, text, sizeof text))
-        return errno == ENOENT ? CONF_NONE : CONF_WRONG;
+    if (!read_small(path, text, sizeof text)) {
+        /* On a host of a cell, the file may be on a disk that is not mounted, and may say "enforce". */
+        bool unconfigured = errno == ENOENT && access(AGENT_CONF, F_OK) != 0 && errno == ENOENT;
+        return unconfigured ? CONF_NONE : CONF_WRONG;
+    }
     errno = 0;
     if (!value_of(text, "mode", word, sizeof word) || !mode_of(word, &conf->mode))
         return CONF_WRONG;

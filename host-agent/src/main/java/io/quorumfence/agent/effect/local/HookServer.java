@@ -48,6 +48,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class HookServer implements AutoCloseable {
     static final String SOCKET = "hook.sock";
+
+    /** Where this exists, the hook refuses every start unless it has its own file. */
+    private static final Path AGENT_CONFIG = Path.of("/etc/quorumfence/agent.yaml");
+
     static final String GLASS = "hook-let";
     static final String RELEASED = "hook-released";
 
@@ -121,7 +125,7 @@ public final class HookServer implements AutoCloseable {
 
     private void serve() {
         try {
-            if (hook.isAsked() || Files.exists(file)) {
+            if (hook.isAsked() || Files.exists(file) || Files.exists(AGENT_CONFIG)) {
                 new HookFile(file, run, hook).keep();
             }
             if (hook.isAsked()) {

@@ -11,6 +11,7 @@ import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.observation.RequestObservation.StartAsked;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.ProcessTableLock;
 import java.io.Closeable;
 import java.io.IOException;
@@ -133,6 +134,19 @@ class HookProgramTest {
     void withoutAnAgentThatEverAskedForItNothingIsRefused() {
         assertThat(start().code()).isZero();
         assertThat(Files.exists(dir.resolve("hook"))).isFalse();
+    }
+
+    @Test
+    void aConfiguredHostRefusesWithoutItsFile() {
+        Facility.NAMESPACES.require();
+        String configure = "mount -t tmpfs none /etc && mkdir /etc/quorumfence && touch /etc/quorumfence/agent.yaml";
+        launcher = List.of("unshare", "--mount", "sh", "-c", configure + " && exec \"$@\"", "sh");
+
+        Ended refused = start();
+
+        assertThat(refused.code()).isNotZero();
+        assertThat(refused.err()).contains("start the agent, which rewrites it");
+        assertThat(callWith(XML, "v1", "release", "end", "-").code()).isZero();
     }
 
     @Test
