@@ -72,7 +72,7 @@ history:
   path: /var/lib/quorumfence/coordinator/history.db
 
 # Who may call the API; see docs/reference/security.md.
-# No default: without this section the API is plain HTTP and open to anyone who reaches it.
+# Without this section the API is plain HTTP, and anyone who reaches it may read but change nothing.
 access:
   tls:                  # the certificate must list the names or addresses that callers use
     certificate: /etc/quorumfence/tls/coordinator.pem
@@ -81,6 +81,8 @@ access:
   # Client certificates, by common name. Roles: read, gate, operate.
   # clientCa: /etc/quorumfence/tls/clients-ca.pem
   # clients: [{name: cloudstack, role: gate}]
+  # Without tokens and clientCa: the role of every caller, on loopback of every local user. Default: read.
+  # anonymous: read
   # For each caller, with bursts of ten times as many; 1 to 100000. Too low: a cloud gets 429 during a failover.
   requestsPerSecond: 500
 

@@ -918,7 +918,7 @@ paths:
       summary: The caller's name and role
       responses:
         "200":
-          description: Without authentication the name is null and the role is operate
+          description: Without authentication the name is null and the role is that of access.anonymous
           content: {application/json: {schema: {$ref: "#/components/schemas/Caller"}}}
   /v1/audit:
     get:

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorumfence.config.Profile;
 import io.quorumfence.coordinator.access.AccessConfig;
+import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
@@ -160,7 +161,7 @@ final class PermitsBench implements Callable<Integer> {
                 new CoordinatorConfig.Throttle(0, 0, Duration.ofMinutes(30)),
                 new CoordinatorConfig.Polling(Duration.ofSeconds(1), Duration.ofMillis(100)),
                 AgentLimits.standard(),
-                new AccessConfig(null, null, null, Map.of(), AccessConfig.DEFAULT_REQUESTS_PER_SECOND),
+                new AccessConfig(null, null, null, Map.of(), Role.OPERATE, AccessConfig.DEFAULT_REQUESTS_PER_SECOND),
                 Map.of(),
                 Map.of(),
                 Map.of());

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param tokens the token file; null if tokens are not accepted
  * @param clientCa the authority of client certificates; null if they are not accepted
  * @param clients the role of each accepted client certificate, by common name
+ * @param anonymous the role of every caller where neither tokens nor certificates are accepted
  * @param requestsPerSecond the sustained rate allowed to each authenticated caller
  */
 public record AccessConfig(
@@ -25,6 +26,7 @@ public record AccessConfig(
         @Nullable Path tokens,
         @Nullable Path clientCa,
         Map<String, Role> clients,
+        Role anonymous,
         int requestsPerSecond) {
     public static final int DEFAULT_REQUESTS_PER_SECOND = 500;
 
@@ -45,8 +47,8 @@ public record AccessConfig(
     /** What is unsafe about these settings when other machines can reach the port. */
     public List<String> networkWarnings() {
         if (!authenticates()) {
-            return List.of("the API listens beyond loopback with no authentication: anyone who reaches it can confirm"
-                    + " a host dead or take a VM out of protection; set access.tokens and access.tls");
+            return List.of("the API listens beyond loopback with no authentication: anyone who reaches it has the role "
+                    + anonymous.word() + "; set access.tokens and access.tls");
         }
         return tls == null
                 ? List.of("the API listens beyond loopback without TLS: tokens travel in clear text; set access.tls")

@@ -126,12 +126,15 @@ public final class AccessControl {
         if (isChange(request)) {
             audit.record(request, needed);
         }
-        if (user == null || Authenticator.has(user, needed)) {
+        if (user == null ? config.anonymous().includes(needed) : Authenticator.has(user, needed)) {
             Callers.warn(request, warnings());
             request.next();
         } else {
-            String detail =
-                    user.subject() + " has the role " + role(user).word() + "; this call needs " + needed.word();
+            String detail = user == null
+                    ? "this coordinator accepts no credentials, so every caller has the role "
+                            + config.anonymous().word() + "; this call needs " + needed.word()
+                            + ". Set access.tokens, see docs/reference/security.md#turn-access-control-on"
+                    : user.subject() + " has the role " + role(user).word() + "; this call needs " + needed.word();
             Reply.refusal(403, ApiRefusal.FORBIDDEN, detail).send(request);
         }
     }
@@ -158,7 +161,7 @@ public final class AccessControl {
 
     private void whoami(RoutingContext request) {
         User user = request.user();
-        Role role = user == null ? Role.OPERATE : role(user);
+        Role role = user == null ? config.anonymous() : role(user);
         Reply.json(200, new Receipts.Caller(Callers.name(request).orElse(null), role.word()))
                 .send(request);
     }

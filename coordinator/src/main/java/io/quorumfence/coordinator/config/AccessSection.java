@@ -36,7 +36,11 @@ final class AccessSection {
             throw access.wrong("clients", "needs access.clientCa, the authority that signs their certificates");
         }
         int rate = access.number("requestsPerSecond", AccessConfig.DEFAULT_REQUESTS_PER_SECOND, 1, 100_000);
-        return new AccessConfig(tls, tokens, clientCa, clients, rate);
+        if (access.has("anonymous") && (tokens != null || clientCa != null)) {
+            throw access.wrong("anonymous", "applies only without access.tokens and access.clientCa; remove it");
+        }
+        Role anonymous = access.choice("anonymous", Role.READ, YamlSection.words(Role.values()));
+        return new AccessConfig(tls, tokens, clientCa, clients, anonymous, rate);
     }
 
     private static Optional<ServerTls> tls(YamlSection tls) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
+import io.quorumfence.coordinator.app.Coordinator;
 import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.SecuredCoordinator;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -215,11 +217,26 @@ class AccessTest {
     }
 
     @Test
+    void withoutAnAccessSectionACallerMayReadAndChangeNothing() {
+        try (Coordinator bare =
+                Coordinator.start(Configs.with(rig.config("bare.db"), Configs.BARE), Optional.empty())) {
+            String url = Rig.url(bare);
+            assertThat(rig.send(url, "GET", "/v1/whoami", "", "").body()).contains("\"read\"");
+            assertThat(rig.send(url, "GET", "/v1/status", "", "").statusCode()).isEqualTo(200);
+            for (String path : List.of("/v1/hosts/h1/confirm-dead", "/v1/start-requests")) {
+                var refused = rig.send(url, "POST", path, "application/json", "{}");
+                assertThat(refused.statusCode()).as(path).isEqualTo(403);
+                assertThat(refused.body()).contains("Set access.tokens");
+            }
+        }
+    }
+
+    @Test
     void onlyAnUnprotectedPortBeyondLoopbackWarns() {
         SqliteHistory history = SqliteHistory.open(directory.resolve("warnings.db"), 1, 60_000);
         history.close();
         ApiDocument document = ApiDocument.load();
-        AccessConfig plain = new AccessConfig(null, api.tokenFile, null, Map.of(), 1);
+        AccessConfig plain = new AccessConfig(null, api.tokenFile, null, Map.of(), Role.READ, 1);
         assertThat(new AccessControl(Configs.OPEN, true, document, history).warnings())
                 .isEmpty();
         assertThat(new AccessControl(Configs.OPEN, false, document, history).warnings())

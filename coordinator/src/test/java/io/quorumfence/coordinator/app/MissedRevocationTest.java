@@ -29,7 +29,7 @@ class MissedRevocationTest {
     private CoordinatorConfig config(Rig rig, String name) {
         return Configs.with(
                 rig.config(name + ".db"),
-                new AccessConfig(null, directory.resolve(name + ".tokens"), null, Map.of(), 500));
+                new AccessConfig(null, directory.resolve(name + ".tokens"), null, Map.of(), Role.READ, 500));
     }
 
     @Test

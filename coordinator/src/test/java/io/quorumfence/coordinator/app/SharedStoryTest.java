@@ -53,6 +53,7 @@ class SharedStoryTest {
                         directory.resolve("tokens"),
                         null,
                         Map.of(),
+                        Role.READ,
                         500));
     }
 

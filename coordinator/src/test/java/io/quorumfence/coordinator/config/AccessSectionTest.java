@@ -34,7 +34,8 @@ class AccessSectionTest {
 
     @Test
     void anEmptySectionLeavesTheApiOpen() throws IOException {
-        assertThat(read("")).isEqualTo(Configs.OPEN);
+        assertThat(read("")).isEqualTo(Configs.BARE);
+        assertThat(read("anonymous: operate")).isEqualTo(Configs.OPEN);
     }
 
     @Test

@@ -85,7 +85,7 @@ class ConfigReaderTest {
         String least = shipped.substring(0, from) + shipped.substring(to, shipped.indexOf("# The history"));
         CoordinatorConfig defaults = read(least);
         assertThat(full.access().networkWarnings()).isEmpty();
-        assertThat(defaults).isEqualTo(Configs.with(full, Configs.OPEN));
+        assertThat(defaults).isEqualTo(Configs.with(full, Configs.BARE));
         assertThat(defaults.limits()).isEqualTo(AgentLimits.standard());
         assertThat(defaults.permitTtl()).isEqualTo(Duration.ofMinutes(2));
     }

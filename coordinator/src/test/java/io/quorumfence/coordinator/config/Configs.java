@@ -1,15 +1,20 @@
 package io.quorumfence.coordinator.config;
 
 import io.quorumfence.coordinator.access.AccessConfig;
+import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.CellId;
 import java.util.Map;
 
 /** Variants of a coordinator's configuration for tests. */
 public final class Configs {
-    /** Neither TLS nor tokens. */
+    /** Neither TLS nor tokens, and every caller may operate. */
     public static final AccessConfig OPEN =
-            new AccessConfig(null, null, null, Map.of(), AccessConfig.DEFAULT_REQUESTS_PER_SECOND);
+            new AccessConfig(null, null, null, Map.of(), Role.OPERATE, AccessConfig.DEFAULT_REQUESTS_PER_SECOND);
+
+    /** What a file without the section gets. */
+    public static final AccessConfig BARE =
+            new AccessConfig(null, null, null, Map.of(), Role.READ, AccessConfig.DEFAULT_REQUESTS_PER_SECOND);
 
     private Configs() {}
 

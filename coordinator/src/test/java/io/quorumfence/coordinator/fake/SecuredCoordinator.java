@@ -49,6 +49,7 @@ public final class SecuredCoordinator implements AutoCloseable {
                 tokenFile,
                 server.ca(),
                 Map.of("cloud", Role.GATE),
+                Role.READ,
                 requestsPerSecond);
         coordinator = Coordinator.start(
                 Configs.recovering(

@@ -79,7 +79,14 @@ public final class Coordinators {
     private void spawn(int number, Checkout build, List<String> before) {
         List<String> words = new ArrayList<>(before);
         words.addAll(Namespaces.network(machine(number)));
-        List<String> command = build.coordinatorCommand(home(number).resolve("coordinator.yaml"));
+        Path config = home(number).resolve("coordinator.yaml");
+        try {
+            String text = Files.readString(config).replace(AgentFiles.OPEN_API, "");
+            Files.writeString(config, build.released() ? text : text + AgentFiles.OPEN_API);
+        } catch (IOException e) {
+            throw new LabException("cannot configure " + name(number) + ": " + e.getMessage(), e);
+        }
+        List<String> command = build.coordinatorCommand(config);
         words.addAll(build.coordinatorClasses().recording(command, home(number)));
         String pid = lab.script("spawn", name(number), home(number).resolve("coordinator.log"))
                 .with(words.toArray())

@@ -182,6 +182,7 @@ final class LoopFiles {
         file.put("cells", List.of(plan.cellEntry(cell(), agents)));
         file.put("security", Map.of("tls", identity(home, "coordinator")));
         file.put("history", Map.of("path", home.resolve("history.db").toString()));
+        file.put("access", Map.of("anonymous", "operate"));
         YAML.writeValue(home.resolve("coordinator.yaml").toFile(), file);
     }
 

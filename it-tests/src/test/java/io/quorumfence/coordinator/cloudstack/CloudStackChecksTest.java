@@ -77,6 +77,7 @@ class CloudStackChecksTest {
                 "ca", keys + "/ca.pem", "certificate", keys + "/coordinator.pem", "key", keys + "/coordinator.key");
         JsonObject file = JsonObject.of("listen", JsonObject.of("port", 0), "cells", List.of(cell))
                 .put("security", JsonObject.of("tls", tls))
+                .put("access", JsonObject.of("anonymous", "operate"))
                 .put("history", JsonObject.of("path", directory + "/history.db"));
         return ConfigReader.read(Files.writeString(directory.resolve("coordinator.yaml"), file.encode()));
     }
