@@ -27,7 +27,7 @@ cells:
       reserveMemoryMiB: 512      # memory of each host that VMs do not get
       memoryCommitPercent: 100   # share of the remaining memory. Too low: VMs stay down. Too high: hosts run out of memory
       slowStorage: 500ms         # starts are spaced out while a storage is this slow
-      migrationTransport: ssh    # between libvirt daemons in a drain: ssh, tls or tcp
+      migrationTransport: ssh    # between libvirt daemons in a drain: ssh, tls, or tcp, which encrypts nothing
       migrationUnsafe: false     # true for a shared file system that libvirt does not recognise (virsh --unsafe)
       migrationMaxPause: 2s      # the longest pause of a guest at the end of its migration, 100ms to 1m.
                                  # Too low: busy VMs do not migrate. Too high: their clients time out

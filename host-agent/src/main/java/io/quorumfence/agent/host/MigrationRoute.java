@@ -22,9 +22,22 @@ public record MigrationRoute(Transport transport, boolean hasCellKeys) {
         return new MigrationRoute(transport, Files.exists(Path.of(KEYS, "hosts")));
     }
 
-    /** A site's own set-up may have no certificates for qemu. */
-    public boolean encryptsMemory() {
-        return transport == Transport.TLS && hasCellKeys;
+    /** How guest memory travels. */
+    public enum Memory {
+        /** On qemu's own connections, with the cell's keys. */
+        TLS,
+        /** Inside the encrypted connection between the daemons. That is slower, but qemu needs no certificates. */
+        TUNNELLED,
+        /** Only if the operator has chosen the transport without encryption. */
+        PLAIN
+    }
+
+    public Memory memory() {
+        return switch (transport) {
+            case TLS -> hasCellKeys ? Memory.TLS : Memory.TUNNELLED;
+            case SSH -> Memory.TUNNELLED;
+            case TCP -> Memory.PLAIN;
+        };
     }
 
     /** An IPv6 address must be in brackets. */

@@ -37,7 +37,9 @@ final class LostProtection {
                     "CloudStack is no longer told of a dead host, so its VMs may stay down"));
 
     private static final List<Rule> MIGRATION = List.of(
-            new Rule(is("recovery.migrationTransport", "tls"), "live migration no longer encrypts guest memory"),
+            new Rule(
+                    is("recovery.migrationTransport", "tcp").negate(),
+                    "live migration no longer encrypts guest memory"),
             new Rule(is("recovery.migrateAtShutdown", "on", "yes"), "a reboot shuts the VMs of its host down"));
 
     private LostProtection() {}

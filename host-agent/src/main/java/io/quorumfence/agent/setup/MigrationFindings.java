@@ -97,11 +97,13 @@ record MigrationFindings(CellFile cell, RemoteShell shell, Transport transport, 
                         "libvirt's TLS port on " + source.id() + " is open to every network, also to guests",
                         "run qf cell apply"));
             }
-            if (!route.encryptsMemory()) {
+            if (route.memory() != MigrationRoute.Memory.TLS) {
                 findings.add(new Finding(
                         Finding.Level.NOTE,
                         CHECK,
-                        "guest memory migrates unencrypted",
+                        route.memory() == MigrationRoute.Memory.PLAIN
+                                ? "guest memory migrates unencrypted"
+                                : "guest memory migrates through libvirt's connection, which is slow for large VMs",
                         "see docs/reference/migration.md"));
             }
             return findings;

@@ -40,6 +40,7 @@ public final class LibvirtSession implements Hypervisor.Session {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtSession.class);
     private static final long LIVE = 1;
     private static final long PEER_TO_PEER = 1 << 1;
+    private static final long TUNNELLED = 1 << 2;
     private static final long PERSIST_DESTINATION = 1 << 3;
     private static final long UNDEFINE_SOURCE = 1 << 4;
     private static final long UNSAFE = 1 << 9;
@@ -159,7 +160,12 @@ public final class LibvirtSession implements Hypervisor.Session {
 
     @Override
     public void migrate(RecoveryCalls.Migrate order, MigrationRoute route, String address) throws IOException {
-        long options = (order.unsafe() ? UNSAFE : 0) | (route.encryptsMemory() ? TLS | PARALLEL : 0);
+        long options = (order.unsafe() ? UNSAFE : 0)
+                | switch (route.memory()) {
+                    case TLS -> TLS | PARALLEL;
+                    case TUNNELLED -> TUNNELLED;
+                    case PLAIN -> 0;
+                };
         with(order.vm(), domain -> {
             try {
                 if (order.limitsOrDefault().maxPauseMs() < Hypervisor.MigrationJob.DEFAULT_PAUSE_MS) {
@@ -204,7 +210,7 @@ public final class LibvirtSession implements Hypervisor.Session {
             try {
                 String xml = DomainXml.forMigration(DomainReader.liveXml(domain), sharesTpm)
                         .orElse(null);
-                domain.migrateToURI(uri, "tcp://" + address, xml, flags, null, 0);
+                domain.migrateToURI(uri, (flags & TUNNELLED) != 0 ? null : "tcp://" + address, xml, flags, null, 0);
                 break;
             } catch (LibvirtException e) {
                 if (!unplugRefusedDrive(domain, String.valueOf(e.getMessage()), unplugged)) {
