@@ -19,6 +19,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import java.util.Random;
 import java.util.Scanner;
@@ -69,7 +70,7 @@ class PureCoreLawTest {
 
     /** Released values that live beside their adapters. */
     private static final DescribedPredicate<JavaClass> RECOVERY_VALUES = belongToAnyOf(
-                    Definition.class, Hypervisor.class)
+                    Definition.class, Handover.class, Hypervisor.class)
             .and(DescribedPredicate.describe("records and enums", type -> type.isRecord() || type.isEnum()));
 
     private static final DescribedPredicate<JavaClass> BANNED_TYPES = belongToAnyOf(

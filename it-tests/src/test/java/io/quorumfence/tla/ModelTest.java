@@ -133,9 +133,6 @@ class ModelTest {
                 arguments("ArrivalCopied", Set.of("StoringVoids"), "NoSecondProcess"),
                 arguments("ArrivalCopied", Set.of("SingleUse"), "NoSecondProcess"),
                 arguments("ArrivalAborted", Set.of("JobChecked"), "NeverTwice"),
-                arguments("SwitchOverOneVm", Set.of("KillsUnconfirmed"), "NeverGoesBack"),
-                arguments("SwitchOverOneVm", Set.of("KillsOnlyHandedOver"), "NoNeedlessLoss"),
-                arguments("SwitchOverOneVm", Set.of("Disconnects"), "NeverFrozen"),
                 arguments("InventoryTwoHosts", Set.of("OnlyItsBasis"), "NoEditIsLost"),
                 arguments("InventoryTwoHosts", Set.of("OnlySeenUndefine"), "NoEditIsLost"),
                 arguments("InventoryTwoHosts", Set.of("KeepsSuperseded"), "NoneReturns"),
@@ -159,6 +156,18 @@ class ModelTest {
                 arguments("StandInTwoLiberties", Set.of("SequenceJumps"), "TermsAreHeld"),
                 arguments("StandInOneHost", Set.of("LatchSilences"), "LatchedIsSilent"),
                 arguments("CountsThreeHosts", Set.of("GoneUntilItJoins"), "RenewedBeforeLastSeen"));
+    }
+
+    /** The first row is the rule of 0.6. */
+    static Stream<Arguments> rulesOfSwitchOvers() {
+        return Stream.of(
+                arguments("SwitchOverOneVm", Set.of("ArrivesPaused", "SparesSource"), "OneCopy"),
+                arguments("SwitchOverOneVm", Set.of("SparesSource"), "NoNeedlessLoss"),
+                arguments("SwitchOverOneVm", Set.of("NeedsConfirmation"), "OneCopy"),
+                arguments("SwitchOverOneVm", Set.of("NeedsWord"), "OneCopy"),
+                arguments("SwitchOverOneVm", Set.of("AwaitsJob"), "NoNeedlessLoss"),
+                arguments("SwitchOverOneVm", Set.of("ResumesSource"), "NeverFrozen"),
+                arguments("SwitchOverOneVm", Set.of("DiscardsOrphan"), "NeverFrozen"));
     }
 
     static Stream<Arguments> rulesOfDefinitions() {
@@ -345,6 +354,14 @@ class ModelTest {
                 arguments("BlocklistUnguarded", Set.of("SaysCephOnly"), "NeverTwice"),
                 arguments("BlocklistUnguarded", Set.of("OwnedIsListed"), "NeverTwice"),
                 arguments("BlocklistBoth", Set.of("NoRule"), "NeverTwice"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("rulesOfSwitchOvers")
+    @Extended
+    void withoutARuleOfTheSwitchOverItIsViolated(String configuration, Set<String> rules, String property)
+            throws Exception {
+        withoutTheRuleItIsViolated(configuration, rules, property);
     }
 
     @ParameterizedTest

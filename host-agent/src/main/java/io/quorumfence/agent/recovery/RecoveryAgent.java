@@ -163,7 +163,8 @@ public final class RecoveryAgent {
             enable();
             return new HostCommand.Inherited(
                     ReplicaFiles.load(stops, HostCommand.Stops.class).orElse(HostCommand.Stops.NONE),
-                    migrator.inherit());
+                    migrator.inherit(),
+                    migrator.inheritHandovers());
         });
         runner.run(HostCommand.Stops.class, threads, it -> ReplicaFiles.write(stops, it));
         // In a directory of its own, because it is written while the catalog's files are.

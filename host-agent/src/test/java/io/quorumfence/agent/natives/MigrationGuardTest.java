@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -181,23 +180,6 @@ class MigrationGuardTest {
     }
 
     @Test
-    void killsOnlyAQemuThatLibvirtWouldResumeAfterHandingItsGuestOver() throws Exception {
-        for (String state : List.of(
-                "migration perform3",
-                "migration confirm3_cancelled",
-                "user perform3_done",
-                "post-copy perform3_done")) {
-            saveStatus("paused", state.substring(0, state.indexOf(' ')), state.substring(state.indexOf(' ') + 1), "");
-            guard("kill");
-            assertThat(qemu.waitFor(100, TimeUnit.MILLISECONDS)).as(state).isFalse();
-        }
-        saveStatus("paused", "migration", "perform3_done", "");
-        assertThat(guard("phase").out()).startsWith("handed-over");
-        guard("kill");
-        assertThat(qemu.waitFor(30, TimeUnit.SECONDS)).isTrue();
-    }
-
-    @Test
     void liftsTheLimitOfTheThrottleWhenTheAgentStaysAway() throws Exception {
         Path virsh = Files.writeString(root.resolve("virsh"), """
                 #!/bin/sh
@@ -213,11 +195,76 @@ class MigrationGuardTest {
                 .containsSubsequence("\"max-cpu-throttle\": 60", "\"max-cpu-throttle\": 99");
     }
 
-    @Test
-    void killsItWithoutAnAgentToo() throws Exception {
-        saveStatus("paused", "migration", "perform3_done", "");
-        watch("32");
+    /** Both hosts' libvirt. The destination has a paused copy with token 7. Returns the log of the calls. */
+    private Path destinationHasACopy() throws IOException {
+        Path virsh = Files.writeString(root.resolve("virsh"), """
+                #!/bin/sh
+                echo "$2 $3" >>"$0.log"
+                case $3 in
+                list) echo %s ;;
+                dumpxml) echo '<qfh:handover resumes="true" token="7"/>' ;;
+                domstate) echo 'paused (user)' ;;
+                destroy) [ ! -e "${0%%/*}/disk" ] || chown 0:0 "${0%%/*}/disk" ;;
+                esac
+                """.formatted(VM));
+        assertThat(virsh.toFile().setExecutable(true)).isTrue();
+        return Files.createFile(root.resolve("virsh.log"));
+    }
 
-        assertThat(qemu.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    private Litter.Result follow() throws Exception {
+        Files.createFile(root.resolve(VM + ".7.handover"));
+        return guard("follow", "7", "1", "true", "there");
+    }
+
+    @Test
+    void releasesTheCopyWithoutAnAgentOnceLibvirtHasConfirmedIt() throws Exception {
+        Path calls = destinationHasACopy();
+        saveStatus("paused", "migration", "confirm3", "");
+        assertThat(follow().code()).isZero();
+        assertThat(Files.readAllLines(calls)).containsSubsequence("there resume", "there metadata");
+    }
+
+    @Test
+    void resumesTheSourceWithoutAnAgentIfLibvirtHasDroppedTheJob() throws Exception {
+        Path calls = destinationHasACopy();
+        saveStatus("paused", "migration", "", "");
+        Path status = root.resolve("run/libvirt/qemu/my vm.xml");
+        Files.writeString(status, Files.readString(status).replace("migration out", "none"));
+        assertThat(follow().code()).isZero();
+        assertThat(Files.readAllLines(calls)).containsExactly("test:///default resume");
+        assertThat(root.resolve(VM + ".7.failed")).exists();
+    }
+
+    @Test
+    void resumesNoSourceWhoseJobGoesOn() throws Exception {
+        Path calls = destinationHasACopy();
+        for (String phase : List.of("perform3_done", "confirm3", "confirm3_cancelled")) {
+            saveStatus("paused", "migration", phase, "");
+            assertThat(guard("resume", "7", "1", "true", "").code()).isZero();
+        }
+        assertThat(calls).isEmptyFile();
+    }
+
+    @Test
+    void leavesTheCopyOfAnotherMigrationAlone() throws Exception {
+        Path calls = destinationHasACopy();
+        assertThat(guard("release", "8", "1", "true", "there").code()).isZero();
+        assertThat(guard("discard", "8", "1", "true", "there").code()).isZero();
+        assertThat(Files.readAllLines(calls)).containsOnly("there list", "there dumpxml");
+    }
+
+    @Test
+    void keepsTheGuestPausedUntilItsImagesHaveTheirOwnersAgain() throws Exception {
+        Path calls = destinationHasACopy();
+        Path disk = Files.createFile(root.resolve("disk"));
+        if (Files.getAttribute(disk, "unix:uid").equals(0)) {
+            Files.setAttribute(disk, "unix:uid", 107);
+        }
+        Object owner = Files.getAttribute(disk, "unix:uid");
+        saveStatus("running", "unpaused", "", "<source file='" + disk + "' index='1'/>");
+        guard("discard", "7", "1", "true", "there");
+        assertThat(Files.readAllLines(calls))
+                .containsSubsequence("test:///default suspend", "there destroy", "test:///default resume");
+        assertThat(Files.getAttribute(disk, "unix:uid")).isEqualTo(owner);
     }
 }

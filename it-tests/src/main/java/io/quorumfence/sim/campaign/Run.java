@@ -6,6 +6,7 @@ import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.sim.schedule.BlocklistDraw;
 import io.quorumfence.sim.schedule.CommandDraw;
 import io.quorumfence.sim.schedule.DiskDraw;
+import io.quorumfence.sim.schedule.FinishDraw;
 import io.quorumfence.sim.schedule.HealthDraw;
 import io.quorumfence.sim.schedule.Injector;
 import io.quorumfence.sim.schedule.OwnerDraw;
@@ -121,6 +122,7 @@ public final class Run {
         checks.put("commandsFailed", recovery == null ? 0 : recovery.intents.count(VmIntent.Stage.FAILED));
         checks.put("guestResets", recovery == null ? 0 : recovery.guests.resets);
         checks.put("healthMoves", recovery == null ? 0 : recovery.hardware.moves);
+        checks.put("lostFinishes", recovery == null ? 0 : recovery.links.lostFinishes);
         checks.put("seedsWithBlocklist", cell.ceph.isOn() ? 1 : 0);
         checks.put("blocklistEntries", cell.ceph.added);
         checks.put("blocklistProofs", cell.ceph.proofs);
@@ -240,6 +242,7 @@ public final class Run {
 
     /** One or two. In half of the seeds the first one dies, and a new process follows if it was the only one. */
     private void startCoordinators(SimRecovery automatic) {
+        FinishDraw.addTo(schedule, cell, automatic);
         if (CommandDraw.isIn(schedule)) {
             CommandDraw.startCoordinators(schedule.seed(), cell, automatic);
             return;

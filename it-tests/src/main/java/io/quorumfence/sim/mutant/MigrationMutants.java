@@ -6,6 +6,14 @@ import java.util.List;
 final class MigrationMutants {
     private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
     private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/core/";
+    private static final String ARRIVES_RUNNING = """
+            ordered.isFinished = true;
+            if (isAwaited && finish.answer() == SimTransfer.Answer.ARRIVES) {
+                to.after(0, () -> to.vms.releaseCopy(vm, ordered.mark));
+            } else {
+                to.vms.releaseCopy(vm, ordered.mark);
+            }
+            """;
 
     private MigrationMutants() {}
 
@@ -51,18 +59,45 @@ final class MigrationMutants {
                         .shownBy("busy-guests-in-a-drain"),
                 agent("hung-switch-over-is-only-aborted", "Migration", "if (abort.disconnect())", "if (false)")
                         .shownBy("switch-over-loses-its-link"),
-                agent("deaf-destination-is-trusted", "MigrationSupervisor", "unheardMs >= UNHEARD_MS", "false")
-                        .shownBy("destination-libvirt-hangs"),
-                agent(
-                                "unconfirmed-source-resumes",
-                                "MigrationSupervisor",
-                                "nowMs - handedOverSinceMs < HANDED_OVER_MS",
-                                "true")
-                        .shownBy("switch-over-is-not-confirmed"),
                 agent("throttle-is-never-limited", "MigrationSupervisor", "return isNew ?", "return false ?")
                         .shownBy("reading-guest-on-qemu-10"),
                 agent("new-agent-forgets-migration", "VmMover", "jobs.migrating.put(order.vm(), order);", "")
                         .shownBy("busy-guest-agent-restarts"));
+    }
+
+    /** What leaves exactly one copy of a guest after its switch-over. */
+    static List<Mutant> ofSwitchOvers() {
+        return List.of(
+                // The rule of 0.6: libvirt resumes the guest on the destination when it takes Finish.
+                Mutant.of("guest-arrives-running", "MIGRATION")
+                        .model("SimMove.java", "ordered.isFinished = true;", ARRIVES_RUNNING)
+                        .bySeeds(40),
+                agent(
+                                "failed-migration-releases",
+                                "SwitchOver",
+                                "OTHER -> decide(Outcome.STAYED)",
+                                "OTHER -> decide(Outcome.LEFT)")
+                        .shownBy("finish-answer-is-reset"),
+                agent("held-guest-stays-paused", "SwitchOver", "handover.wasRunning() ?", "false ?")
+                        .shownBy("finish-outlives-libvirt"),
+                agent("new-agent-forgets-stale-copy", "HostRecovery", "scans, one).adopt()", "scans, one).hasTried()")
+                        .shownBy("finish-answer-is-reset"),
+                agent(
+                                "dead-source-releases",
+                                "VmTracker",
+                                "if (isHandedOver ||",
+                                "if (isHandedOver || scan.cell().isOver(mark.from()) ||")
+                        .shownBy("finish-leaves-stale-copy"),
+                agent("stale-copy-outlives-source", "VmTracker", "if (!hasSourceEnded ||", "if (true ||")
+                        .shownBy("finish-leaves-stale-copy"),
+                agent("catalog-releases-nothing", "VmTracker", "if (isHandedOver ||", "if (false ||")
+                        .shownBy("release-loses-its-way"),
+                agent(
+                                "virsh-migrate-has-no-destination",
+                                "VmTracker",
+                                "any -> scan.hasMigrated(entry.vm())",
+                                "any -> false")
+                        .shownBy("virsh-migrate-loses-destination"));
     }
 
     /** What keeps a qemu that hangs, and a libvirt that refuses a VM, from holding VMs up. */

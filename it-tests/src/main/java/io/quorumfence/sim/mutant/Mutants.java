@@ -49,6 +49,7 @@ public final class Mutants {
                         IntentMutants.ofLaterActs(),
                         MigrationMutants.all(),
                         MigrationMutants.ofQemus(),
+                        MigrationMutants.ofSwitchOvers(),
                         PlacementMutants.all(),
                         DirectPermitMutants.all(),
                         DefinitionMutants.all(),

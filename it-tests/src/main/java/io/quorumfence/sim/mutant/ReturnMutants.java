@@ -15,9 +15,9 @@ final class ReturnMutants {
                 of(
                                 "handed-over-vm-is-stopped",
                                 AGENT,
-                                "VmMover",
-                                "tracker.leaves(order.vm(), order.destination());\n            Definition",
-                                "Definition")
+                                "VmTracker",
+                                "next -> catalog.count(entry, current -> next)",
+                                "next -> {}")
                         .shownBy("return-loses-destination"),
                 of("moved-vm-returns", AGENT, "VmTracker", "catalog.noteArrival(next);", "")
                         .shownBy("return-spares-moved-vm"),

@@ -15,11 +15,14 @@ import io.quorumfence.sim.world.SimHardware;
 import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimLinks;
 import io.quorumfence.sim.world.SimLinks.Memory;
+import io.quorumfence.sim.world.SimMove;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.SimPlanner;
 import io.quorumfence.sim.world.SimReboot;
 import io.quorumfence.sim.world.SimRecovery;
 import io.quorumfence.sim.world.SimTransfer;
+import io.quorumfence.sim.world.SimTransfer.Answer;
+import io.quorumfence.sim.world.SimTransfer.Finish;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,6 +71,11 @@ final class MigrationAttacks {
                 attack("switch-over-loses-destination", "the destination dies in the pause", it -> it.frozen(true)),
                 attack("destination-libvirt-hangs", "it hangs while memory is copied", MigrationAttacks::deaf),
                 attack("switch-over-is-not-confirmed", "it hangs at the end", MigrationAttacks::unconfirmed),
+                attack("finish-answer-is-reset", "and the source's agent restarts", MigrationAttacks::reset),
+                attack("finish-leaves-stale-copy", "the source resumes the guest and dies", MigrationAttacks::stale),
+                attack("finish-outlives-libvirt", "a new libvirt leaves the guest paused", MigrationAttacks::held),
+                attack("release-loses-its-way", "only the catalog reaches the destination", MigrationAttacks::cutOff),
+                attack("virsh-migrate-loses-destination", "before its agent has published it", MigrationAttacks::virsh),
                 attack("reading-guest-on-qemu-10", "qemu throttles by the clock", MigrationAttacks::reading),
                 attack(
                         "busy-return-then-degraded",
@@ -210,29 +218,87 @@ final class MigrationAttacks {
         mustHaveTried(transfer.vm, 2);
     }
 
-    /** The migration would end after 22 s, which leaves too little time before libvirt resumes the guest. */
+    /** The migration would end after 22 s. The guest then waits until libvirt gives up. */
     private void deaf() {
         VmId vm = start(Memory.idle(2_600)).get(0);
         drain(10_000, () -> !transfersOf(vm).isEmpty(), "the migration does not begin");
         SimTransfer transfer = transfersOf(vm).get(0);
         links.deaf.add(transfer.to);
-        await(15_000, transfer::isAborted, "the migration goes on towards a switch-over that nobody can confirm");
-        cell.run(30_000);
+        cell.run(45_000);
         links.deaf.clear();
         await(2 * MINUTE_MS, () -> hasLeft(vm), "the VM does not go to the other host");
         mustHaveTried(vm, 2);
+        must(recovery.starts == 0, "the guest was booted again");
     }
 
-    /** The source must not resume the guest. The VM restarts once the destination has dropped it. */
+    /** The destination takes Finish when it wakes, long after the source has resumed the guest. */
     private void unconfirmed() {
         SimTransfer transfer = switching();
         links.deaf.add(transfer.to);
-        await(5_000, transfer::isHandedOver, "libvirt does not ask the destination to run the guest");
+        await(5_000, transfer::isHandedOver, "libvirt does not send Finish");
         cell.run(40_000);
-        must(!source.vms.isRunning(transfer.vm), "the source keeps a guest that the destination may run");
+        must(source.vms.isRunning(transfer.vm), "the only copy that can run is gone");
         links.deaf.clear();
+        await(2 * MINUTE_MS, () -> hasLeft(transfer.vm), "the VM does not go to another host");
+        must(recovery.starts == 0, "the guest was booted again");
+    }
+
+    private void reset() {
+        SimTransfer transfer = finished(Answer.RESET, 20);
+        cell.run(3_000);
+        source.agent.kill(0);
+        cell.run(500);
+        source.agent.start();
+        await(MINUTE_MS, () -> !transfer.to.vms.isArriving(transfer.vm), "the stale copy stays");
+        await(2 * MINUTE_MS, () -> hasLeft(transfer.vm), "the VM does not go to another host");
+        must(recovery.starts == 0, "the guest was booted again");
+    }
+
+    /** The oracle reports a stale copy that runs. */
+    private void stale() {
+        SimTransfer transfer = finished(Answer.RESET, 600);
+        cell.run(1_000);
+        source.powerOff("scripted");
+        await(MINUTE_MS, () -> goesOnElsewhere(transfer.vm), "the VM stays down");
+    }
+
+    private void held() {
+        SimTransfer transfer = finished(Answer.OUTLIVES_LIBVIRT, 600);
+        await(5_000, () -> !transfer.isHeld(), "the guest stays paused");
+        must(source.vms.isRunning(transfer.vm), "the guest is gone");
+    }
+
+    private void cutOff() {
+        SimTransfer transfer = finished(Answer.ARRIVES, 600);
+        await(5_000, () -> goesOnElsewhere(transfer.vm), "the guest stays paused");
+        must(recovery.starts == 0, "the guest was booted again");
+    }
+
+    private void virsh() {
+        SimHost destination = cell.h(2);
         cell.run(5_000);
-        await(2 * MINUTE_MS, () -> cell.runs(transfer.vm), "the VM stays down");
+        new SimMove(source, destination, VM, SimCell.MILLI, SimCell.MILLI, 1_000 * SimCell.MILLI).begin();
+        await(5_000, () -> destination.vms.isArriving(VM), "the migration does not begin");
+        cell.run(500);
+        destination.agent.pause(2_000 * SimCell.MILLI, 0);
+        await(1_500, () -> !source.vms.isRunning(VM), "the migration does not end");
+        destination.powerOff("scripted");
+        await(MINUTE_MS, () -> cell.runs(VM), "the VM stays down");
+    }
+
+    private boolean goesOnElsewhere(VmId vm) {
+        return stage.cell.hosts().stream()
+                .anyMatch(host -> host != source && host.vms.isRunning(vm) && !host.vms.isArriving(vm));
+    }
+
+    /** A migration whose destination has just taken Finish. Only this one has the fault. */
+    private SimTransfer finished(Answer answer, long cutOffSeconds) {
+        SimTransfer transfer = switching();
+        links.finishes = () -> transfer.isComplete() && !transfer.isFinished()
+                ? new Finish(answer, cutOffSeconds * 1_000 * SimCell.MILLI)
+                : Finish.SOUND;
+        await(5_000, transfer::isFinished, "the destination does not take Finish");
+        return transfer;
     }
 
     /** The last 200 MiB take 1.8 s. */

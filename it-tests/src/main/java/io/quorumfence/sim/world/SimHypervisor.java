@@ -224,6 +224,10 @@ final class SimHypervisor {
                 && host.vms.isArriving(abort.vm())
                 && host.vms.domainId(abort.vm()) == abort.id()) {
             host.vms.stop(abort.vm());
+        } else if (action instanceof HostAction.Release release) {
+            host.vms.releaseCopy(release.vm(), release.mark());
+        } else if (action instanceof HostAction.Discard discard) {
+            host.vms.discardCopy(discard.vm(), discard.mark());
         }
         end.with(HostCommand.Done.DONE);
     }

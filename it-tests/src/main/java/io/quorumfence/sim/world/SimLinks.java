@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.MigrationReport;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The memory of hosts and VMs, and the links that carry it in the migrations that recovery orders. Migrations from one
@@ -65,6 +67,14 @@ public final class SimLinks {
 
     /** Hosts whose libvirt does not answer a migration's source, although their qemu takes the memory in. */
     public final Set<SimHost> deaf = new HashSet<>();
+
+    /** What happens to each migration once its destination has the whole guest. */
+    public Supplier<SimTransfer.Finish> finishes = () -> SimTransfer.Finish.SOUND;
+
+    /** How often a destination has taken Finish, and its source has not had the answer. */
+    public int lostFinishes;
+
+    final Map<Handover.Mark, SimTransfer> byMark = new HashMap<>();
 
     /** Otherwise the hosts have qemu 7.2. */
     public boolean hasQemu10;

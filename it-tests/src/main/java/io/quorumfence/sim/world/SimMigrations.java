@@ -2,6 +2,8 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.recovery.core.step.Call;
 import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.host.Handover;
+import io.quorumfence.agent.recovery.host.Handover.Source;
 import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -14,6 +16,8 @@ final class SimMigrations {
 
     private static final long PREPARE_NS = 20 * SimCell.MILLI;
     private static final long LOOK_NS = 100 * SimCell.MILLI;
+    private static final int SOURCE_LOOKS = 10;
+    private static final long CALL_LIMIT_NS = 10_000 * SimCell.MILLI;
 
     /** What an agent leaves in the run directory for its successor, and the job that libvirt goes on with. */
     record Note(HostCommand.MigrationNote note, SimTransfer transfer, int boot) {}
@@ -22,16 +26,19 @@ final class SimMigrations {
     private final SimHost host;
     private final SimRecovery recovery;
     private final Map<VmId, Note> notes;
+    private final Map<Handover.Mark, Handover> handovers;
 
     SimMigrations(SimRecoveryProcess process, SimRecovery recovery) {
         this.process = process;
         this.recovery = recovery;
         host = process.host;
         notes = recovery.agent(host).migrationNotes;
+        handovers = recovery.agent(host).handovers;
     }
 
     void serve() {
-        process.serve(HostCommand.MigrateVm.class, (it, end) -> migrate(it.order(), end));
+        process.serve(HostCommand.MigrateVm.class, (it, end) -> migrate(it.handover(), end));
+        serveHandovers();
         process.answer(HostCommand.ReadMigration.class, it -> look(it.order()));
         process.answer(HostCommand.IsActive.class, it -> host.vms.isRunning(it.vm()));
         process.run(HostCommand.Steer.class, it -> {
@@ -41,7 +48,6 @@ final class SimMigrations {
                 case LIMIT_THROTTLE -> transfer.limitThrottle((int) it.amount());
                 case ABORT -> transfer.abort();
                 case DISCONNECT -> transfer.disconnect();
-                case KILL_SOURCE -> host.vms.crash(it.vm());
             }
         });
         process.answer(HostCommand.EndMigration.class, it -> {
@@ -50,10 +56,57 @@ final class SimMigrations {
         });
     }
 
-    private void migrate(RecoveryCalls.Migrate order, End<HostCommand.Done> end) {
+    private void serveHandovers() {
+        process.serve(HostCommand.ReadSource.class, (it, end) -> readSource(it, SOURCE_LOOKS, end));
+        process.run(
+                HostCommand.SaveHandover.class,
+                it -> handovers.replace(it.handover().mark(), it.handover()));
+        process.serve(HostCommand.ReleaseCopy.class, (it, end) -> tell(it.handover(), SimVms::releaseCopy, end));
+        process.serve(HostCommand.DiscardCopy.class, (it, end) -> tell(it.handover(), SimVms::discardCopy, end));
+        process.run(HostCommand.ResumeSource.class, it -> transfer(it.handover()).isHeld = false);
+        process.run(
+                HostCommand.EndHandover.class,
+                it -> handovers.remove(it.handover().mark()));
+    }
+
+    private void readSource(HostCommand.ReadSource read, int looks, End<Source> end) {
+        SimTransfer transfer = transfer(read.handover());
+        Source source = transfer.isConfirmed()
+                ? Source.CONFIRMED
+                : isUnderWay(transfer.vm) ? Source.MIGRATING : transfer.isHeld() ? Source.HELD : Source.OTHER;
+        if (looks > 0 && source != Source.CONFIRMED && (read.awaitsJob() || source == Source.MIGRATING)) {
+            process.after(LOOK_NS, () -> readSource(read, looks - 1, end));
+        } else {
+            end.with(source);
+        }
+    }
+
+    private interface Word {
+        void to(SimVms destination, VmId vm, Handover.Mark mark);
+    }
+
+    private void tell(Handover handover, Word word, End<HostCommand.Done> end) {
+        SimTransfer transfer = transfer(handover);
+        if (transfer.reachesLibvirt()) {
+            word.to(transfer.to.vms, handover.vm(), handover.mark());
+            process.after(SimCell.MILLI, () -> end.with(HostCommand.Done.DONE));
+        } else {
+            process.after(CALL_LIMIT_NS, () -> end.fails(Call.Failure.of("its libvirt did not answer")));
+        }
+    }
+
+    private SimTransfer transfer(Handover handover) {
+        return Objects.requireNonNull(recovery.links.byMark.get(handover.mark()));
+    }
+
+    private void migrate(Handover handover, End<HostCommand.Done> end) {
+        RecoveryCalls.Migrate order = handover.order();
         recovery.migrations++;
         recovery.intents.migrates(host, order.vm(), order.destination());
-        SimTransfer transfer = new SimTransfer(recovery.links, host, host.cell.host(order.destination()), order.vm());
+        SimTransfer transfer =
+                new SimTransfer(recovery.links, host, host.cell.host(order.destination()), order.vm(), handover.mark());
+        recovery.links.byMark.put(handover.mark(), transfer);
+        handovers.put(handover.mark(), handover);
         transfer.allowPause(
                 Math.min(transfer.allowedPauseMs(), order.limitsOrDefault().maxPauseMs()));
         note(order, transfer);
@@ -73,7 +126,7 @@ final class SimMigrations {
             process.after(LOOK_NS, () -> awaitEnd(transfer, end));
         } else if (transfer.isAborted()) {
             end.fails(new Call.Failure(Call.Failure.Kind.ABORTED, "libvirt's job was cancelled"));
-        } else if (host.vms.isRunning(transfer.vm)) {
+        } else if (!transfer.isConfirmed()) {
             end.fails(Call.Failure.of("failed"));
         } else {
             end.with(HostCommand.Done.DONE);

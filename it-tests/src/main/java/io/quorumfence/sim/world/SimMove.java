@@ -1,6 +1,7 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.model.VmId;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -83,9 +84,6 @@ public final class SimMove {
         boolean isLost = silentSeconds >= KEEPALIVE_SECONDS || (to.responds() && to.boots != boot);
         if (isLost && (transfer == null || !transfer.hangs())) {
             from.note("the migration of " + vm + " has lost its destination");
-            if (transfer != null && transfer.isHandedOver() && from.vms.isRunning(vm)) {
-                from.cell.oracle.broken("I1", "libvirt resumes " + vm + ", which " + to.id + " was asked to run");
-            }
             breaks = true;
             over();
         } else {
@@ -125,7 +123,7 @@ public final class SimMove {
 
     private void arrive(long mine) {
         if (to.vms.isStarting(vm, mine)) {
-            to.vms.arrives(vm, from);
+            to.vms.arrives(vm, from, transfer);
             if (transfer == null) {
                 to.after(copyNs, this::goOver);
             } else {
@@ -153,14 +151,14 @@ public final class SimMove {
 
     private void goOver() {
         if (isDeaf() && transfer != null) {
-            if (transfer.isComplete()) {
+            if (transfer.isComplete() && !isOver && from.responds() && from.vms.isRunning(vm)) {
                 transfer.handOver();
             }
             to.after(1_000 * SimCell.MILLI, this::goOver);
             return;
         }
-        over();
         if (!to.vms.comesFrom(vm, from)) {
+            over();
             return;
         }
         boolean whole = !breaks
@@ -170,6 +168,11 @@ public final class SimMove {
                 && from.responds()
                 && from.vms.isRunning(vm)
                 && !from.vms.isHandedOver(vm);
+        if (transfer != null && (whole || transfer.hasSentFinish())) {
+            finish(transfer, whole);
+            return;
+        }
+        over();
         if (!whole) {
             to.after(to.cell.upTo(3_000 * SimCell.MILLI), () -> {
                 if (to.vms.comesFrom(vm, from)) {
@@ -178,9 +181,37 @@ public final class SimMove {
             });
             return;
         }
-        if (transfer == null && from.cell.recovery != null) {
+        if (from.cell.recovery != null) {
             from.cell.recovery.intents.placedByOwner(vm);
         }
+        confirm();
+        to.vms.resume(vm);
+    }
+
+    /** The destination takes Finish, perhaps after the source has given up. The guest stays paused there. */
+    private void finish(SimTransfer ordered, boolean isAwaited) {
+        SimRecovery recovery = Objects.requireNonNull(from.cell.recovery);
+        SimTransfer.Finish finish = recovery.links.finishes.get();
+        ordered.handOver();
+        ordered.isFinished = true;
+        ordered.cutOffUntilNs = from.cell.time.nowNs() + finish.cutOffNs();
+        if (isAwaited && finish.answer() == SimTransfer.Answer.ARRIVES) {
+            over();
+            ordered.confirm();
+            confirm();
+            return;
+        }
+        recovery.links.lostFinishes++;
+        from.note("the answer to Finish for " + vm + " is lost: " + finish.answer());
+        recovery.domains(from)
+                .stored(vm)
+                .ifPresent(spec -> recovery.domains(to).stored.put(vm, spec));
+        ordered.isHeld = isAwaited && finish.answer() == SimTransfer.Answer.OUTLIVES_LIBVIRT;
+        boolean waits = isAwaited && finish.answer() == SimTransfer.Answer.LOST;
+        from.after(waits ? KEEPALIVE_SECONDS * 1_000 * SimCell.MILLI : 0, this::over);
+    }
+
+    private void confirm() {
         from.vms.handOver(vm, to);
         from.after(confirmNs, () -> {
             if (from.vms.isHandedOver(vm)) {

@@ -2,6 +2,7 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.recovery.core.step.HostCommand;
 import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.model.VmId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ final class SimRecoveryAgent {
 
     final SimHost host;
     final Map<VmId, SimMigrations.Note> migrationNotes = new TreeMap<>();
+    final Map<Handover.Mark, Handover> handovers = new LinkedHashMap<>();
     final SimJobs jobs = new SimJobs();
     boolean areFeedsStalled;
     /** The catalog's files on the host's disk, by name. */
@@ -48,11 +50,13 @@ final class SimRecoveryAgent {
         of.answer(HostCommand.FindCatalog.class, any -> true);
         of.answer(HostCommand.Inherit.class, any -> {
             migrationNotes.values().removeIf(note -> note.boot() != host.boots);
+            handovers.values().removeIf(note -> !note.mark().from().bootId().equals(host.bootId));
             return new HostCommand.Inherited(
                     recovery.stops.saved(host),
                     migrationNotes.values().stream()
                             .map(SimMigrations.Note::note)
-                            .toList());
+                            .toList(),
+                    List.copyOf(handovers.values()));
         });
         of.answer(HostCommand.ListCatalog.class, any -> List.copyOf(files.keySet()));
         of.answer(HostCommand.LoadCatalog.class, load -> {

@@ -42,7 +42,7 @@ final class SimScans {
         for (VmId vm : host.vms.active().toList()) {
             long id = host.vms.domainId(vm);
             boolean isMigrated = host.vms.isArriving(vm) || domains.migratedRuns.getOrDefault(vm, -1L) == id;
-            active.put(vm, new Hypervisor.Active(id, domains.isSettled(vm), isMigrated));
+            active.put(vm, new Hypervisor.Active(id, domains.isSettled(vm), isMigrated, host.vms.markOf(vm)));
         }
         seen.keySet().retainAll(active.keySet());
         domains.stored.forEach((vm, spec) -> stored.put(
@@ -127,7 +127,7 @@ final class SimScans {
         boolean shutsDown = isLost && host.tmpfs.isShuttingDown;
         Hypervisor.End end = how == VmEntry.State.CRASHED ? Hypervisor.End.CRASHED : Hypervisor.End.STOPPED;
         if (how == VmEntry.State.STOPPED && domains.movedAway.contains(vm)) {
-            end = Hypervisor.End.MOVED;
+            end = Hypervisor.End.MIGRATED;
         } else if (how == VmEntry.State.STOPPED && !host.vms.shutDownByGuest.contains(vm)) {
             end = Hypervisor.End.DESTROYED;
         }

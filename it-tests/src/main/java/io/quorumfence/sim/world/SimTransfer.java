@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;
 
@@ -16,10 +17,36 @@ public final class SimTransfer {
 
     private static final long HARMFUL_NS = 60_000 * SimCell.MILLI;
 
+    /** What becomes of the destination's answer to Finish. */
+    public enum Answer {
+        ARRIVES,
+        /** The connection is reset, and libvirt resumes the source at once. */
+        RESET,
+        /** libvirt resumes the source when its keepalive ends. */
+        LOST,
+        /** The source's libvirt restarts first, and leaves the guest paused. */
+        OUTLIVES_LIBVIRT
+    }
+
+    /** @param cutOffNs for so long afterwards the source does not reach libvirt on the destination */
+    public record Finish(Answer answer, long cutOffNs) {
+        public static final Finish SOUND = new Finish(Answer.ARRIVES, 0);
+    }
+
     public final VmId vm;
     public final SimHost from;
     public final SimHost to;
 
+    final Handover.Mark mark;
+
+    /** The destination has the whole guest, and keeps it although the source's connection closes. */
+    boolean isFinished;
+
+    /** The guest is paused on the source, and libvirt has no job for it. */
+    boolean isHeld;
+
+    long cutOffUntilNs;
+    private boolean isConfirmed;
     private final SimLinks links;
     private final long createdNs;
     private final SimQemu qemu;
@@ -29,7 +56,8 @@ public final class SimTransfer {
     private boolean isAborted;
     private boolean isOver;
 
-    SimTransfer(SimLinks links, SimHost from, SimHost to, VmId vm) {
+    SimTransfer(SimLinks links, SimHost from, SimHost to, VmId vm, Handover.Mark mark) {
+        this.mark = mark;
         this.links = links;
         this.from = from;
         this.to = to;
@@ -61,13 +89,50 @@ public final class SimTransfer {
         return qemu.isSwitching && isSending();
     }
 
-    /** Whether libvirt has asked the destination to run the guest, and has no answer yet. */
+    /** Whether libvirt has sent Finish, and has no answer yet. */
     public boolean isHandedOver() {
         return isHandedOver && !isOver;
     }
 
     void handOver() {
         isHandedOver = true;
+    }
+
+    boolean hasSentFinish() {
+        return isHandedOver;
+    }
+
+    public boolean isFinished() {
+        return isFinished;
+    }
+
+    public boolean isHeld() {
+        return isHeld
+                && from.vms.isRunning(vm)
+                && from.vms.domainId(vm) == mark.from().domainId();
+    }
+
+    /** Whether the source's libvirt has the answer to Finish. */
+    boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    void confirm() {
+        isConfirmed = true;
+    }
+
+    /** Whether the destination's copy has to go on. If the source has died, nobody may know that. */
+    boolean isLastCopy() {
+        return isConfirmed && from.up && from.bootId.equals(mark.from().bootId()) && from.responds();
+    }
+
+    boolean reachesLibvirt() {
+        return to.up
+                && to.responds()
+                && !to.vms.libvirtHangs
+                && !links.deaf.contains(to)
+                && !links.unreachable.contains(to)
+                && from.cell.time.nowNs() >= cutOffUntilNs;
     }
 
     /** qemu's monitor answers nothing while the last memory does not get through, so no abort reaches it. */
@@ -122,7 +187,7 @@ public final class SimTransfer {
         isOver = true;
     }
 
-    boolean isComplete() {
+    public boolean isComplete() {
         return qemu.isComplete;
     }
 
@@ -132,11 +197,9 @@ public final class SimTransfer {
 
     MigrationJob job() {
         links.advance();
-        if (qemu.isSwitching) {
-            return MigrationJob.of(isHandedOver ? MigrationJob.State.HANDED_OVER : MigrationJob.State.SWITCHING);
-        }
-        MigrationJob job = qemu.job(links.memoryOf(vm), (from.cell.time.nowNs() - createdNs) / SimCell.MILLI);
-        return links.deaf.contains(to) || !to.responds() ? job.unheard() : job;
+        return qemu.isSwitching
+                ? MigrationJob.of(MigrationJob.State.SWITCHING)
+                : qemu.job(links.memoryOf(vm), (from.cell.time.nowNs() - createdNs) / SimCell.MILLI);
     }
 
     void send(double bytesPerSecond, long stepNs) {

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.observation.LocalObservation;
@@ -9,12 +10,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The VM processes of one host, starts that are under way, and the libvirt that lists them. */
 public final class SimVms {
@@ -34,6 +37,9 @@ public final class SimVms {
     private final Set<VmId> stuck = new TreeSet<>();
     /** Processes that take in a migration and do not run their guest yet, and from where. */
     private final Map<VmId, SimHost> arriving = new TreeMap<>();
+    /** The migrations of recovery that those processes belong to. */
+    private final Map<VmId, SimTransfer> marked = new HashMap<>();
+
     /** Processes whose guest has gone on elsewhere. */
     private final Set<VmId> handedOver = new TreeSet<>();
     /** Guests that are being migrated away: libvirt takes no second job for one. */
@@ -197,7 +203,10 @@ public final class SimVms {
     }
 
     /** The process that takes it in is there; until it is handed the guest it writes nothing. */
-    void arrives(VmId vm, SimHost from) {
+    void arrives(VmId vm, SimHost from, @Nullable SimTransfer transfer) {
+        if (transfer != null) {
+            marked.put(vm, transfer);
+        }
         starting.remove(vm);
         arriving.put(vm, from);
         begin(vm);
@@ -220,15 +229,46 @@ public final class SimVms {
         return arriving.get(vm) == from;
     }
 
-    /** The guest stops here and goes on there. */
+    Optional<Handover.Mark> markOf(VmId vm) {
+        return Optional.ofNullable(marked.get(vm)).map(transfer -> transfer.mark);
+    }
+
+    /** The guest stops here for good. */
     void handOver(VmId vm, SimHost to) {
         handedOver.add(vm);
-        host.note("VM " + vm + " goes on at " + to.id);
-        to.vms.arriving.remove(vm);
-        to.cell.oracle.guestMoved(host, to, vm);
-        to.cell.oracle.fates.runs(to, vm, to.cell.oracle.latest());
+        host.note("VM " + vm + " is handed over to " + to.id);
         events.migrated(vm, to);
-        to.vms.changed();
+    }
+
+    /** The process that has taken the guest in runs it. */
+    void resume(VmId vm) {
+        SimHost from = Objects.requireNonNull(arriving.remove(vm));
+        SimTransfer transfer = marked.remove(vm);
+        host.note("VM " + vm + " goes on here");
+        if (transfer != null && !transfer.isConfirmed()) {
+            host.cell.oracle.broken("I1", vm + " goes on at " + host.id + ", but " + from.id + " has not given it up");
+        }
+        host.cell.oracle.guestMoved(from, host, vm);
+        host.cell.oracle.fates.runs(host, vm, host.cell.oracle.latest());
+        changed();
+    }
+
+    /** libvirt cannot resume a guest before Finish. */
+    void releaseCopy(VmId vm, Handover.Mark mark) {
+        if (markOf(vm).equals(Optional.of(mark))
+                && Objects.requireNonNull(marked.get(vm)).isFinished
+                && !stuck.contains(vm)) {
+            resume(vm);
+        }
+    }
+
+    void discardCopy(VmId vm, Handover.Mark mark) {
+        if (markOf(vm).equals(Optional.of(mark))) {
+            if (Objects.requireNonNull(marked.get(vm)).isLastCopy()) {
+                host.cell.oracle.broken("MIGRATION", "the only copy of " + vm + " is discarded on " + host.id);
+            }
+            stop(vm);
+        }
     }
 
     /** Its start comes to nothing, and libvirt says so. */
@@ -367,6 +407,7 @@ public final class SimVms {
         running.remove(vm);
         stuck.remove(vm);
         arriving.remove(vm);
+        marked.remove(vm);
         handedOver.remove(vm);
         host.note("VM " + vm + " is gone");
         released(vm);
@@ -389,6 +430,7 @@ public final class SimVms {
         hook.powerLost();
         stuck.clear();
         arriving.clear();
+        marked.clear();
         handedOver.clear();
         for (VmId vm : List.copyOf(running.keySet())) {
             running.remove(vm);

@@ -29,8 +29,8 @@ public enum RecoveryRefusal implements RefusalCode {
             "Read its log in /var/log/libvirt/qemu, fix the cause, then run qf vm retry VM."),
     END_UNKNOWN(
             "end-unknown",
-            "The VM stopped, and libvirt does not say why.",
-            "Run qf vm retry VM to start it, or qf vm forget VM to leave it off."),
+            "The VM stopped and libvirt does not say why, or it migrated to an unknown host.",
+            "If it runs nowhere else, run qf vm retry VM to start it. Run qf vm forget VM to leave it off."),
     CATALOG_BEHIND(
             "catalog-behind",
             "A host changed the VM and failed before the other hosts had the change.",

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
 import java.util.List;
@@ -27,6 +28,12 @@ public sealed interface HostAction {
 
     /** End a half-received migration whose source is gone. */
     record AbortArrival(VmId vm, long id) implements HostAction {}
+
+    /** Let the guest go on that a migration has brought paused. */
+    record Release(VmId vm, Handover.Mark mark) implements HostAction {}
+
+    /** End the copy that a migration has brought, because its source may have run the guest since. */
+    record Discard(VmId vm, Handover.Mark mark) implements HostAction {}
 
     /** A sentence for the log. */
     record Note(String text) implements HostAction {}

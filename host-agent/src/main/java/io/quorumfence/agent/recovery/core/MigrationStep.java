@@ -1,6 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
-/** What the adapter does next about a migration. The core repeats a pause, abort or kill that had no effect. */
+/** What the adapter does next about a migration. The core repeats a pause or abort that had no effect. */
 public sealed interface MigrationStep {
     /** Set libvirt's maximum downtime. */
     record AllowPause(long pauseMs) implements MigrationStep {}
@@ -17,9 +17,6 @@ public sealed interface MigrationStep {
         /** qemu's own limit. */
         public static final int NONE = 99;
     }
-
-    /** Kill the paused qemu on this host, so that libvirt cannot resume a guest that the destination may have run. */
-    record KillSource(String why) implements MigrationStep {}
 
     /** An {@link VmMover#adopt adopted} migration is over. Find out whether the VM has left, and end the order. */
     record Ended() implements MigrationStep {}

@@ -55,6 +55,11 @@ public record Scan(
         }
     }
 
+    /** Whether libvirt says that the VM has ended here by a migration. */
+    public boolean hasMigrated(VmId vm) {
+        return Optional.ofNullable(ended.get(vm)).flatMap(Ending::end).equals(Optional.of(Hypervisor.End.MIGRATED));
+    }
+
     /** The description of an inactive VM, unless its definition has changed during the scan. */
     public Optional<Described> describedAsStored(VmId vm) {
         Hypervisor.Stored defined = stored.get(vm);
@@ -116,6 +121,18 @@ public record Scan(
         public Optional<UUID> bootOf(HostId host) {
             return record.flatMap(known -> known.host(host))
                     .map(entry -> entry.incarnation().bootId());
+        }
+
+        /** The hosts that may have a process of the VM, and their boots. */
+        public Map<HostId, UUID> owners(VmId vm) {
+            Map<HostId, UUID> boots = new TreeMap<>();
+            record.stream()
+                    .flatMap(known -> known.openPermits(vm).stream())
+                    .filter(permit -> permit.stage() == PermitStage.REDEEMED && !permit.isMove())
+                    .forEach(permit -> boots.put(
+                            permit.destination(),
+                            permit.destinationIncarnation().bootId()));
+            return boots;
         }
 
         public boolean ignores(VmId vm) {

@@ -5,6 +5,7 @@ import io.quorumfence.agent.recovery.core.migration.MigrationSupervisor;
 import io.quorumfence.agent.recovery.core.run.Jobs;
 import io.quorumfence.agent.recovery.core.run.VmTracker;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.MigrationReport;
@@ -40,6 +41,7 @@ public final class VmMover {
 
     private final LinkRates rates = new LinkRates();
     private MigrationReport surveyed = MigrationReport.EMPTY;
+    private long lastToken = Long.MIN_VALUE;
 
     VmMover(HostCatalog catalog, VmTracker tracker, Jobs jobs, HostChecks checks, HostShutdown shutdown) {
         this.shutdown = shutdown;
@@ -71,6 +73,8 @@ public final class VmMover {
             return new Receipt(false, "its guest is being shut down");
         }
         if (tracker.isRestoring(order.vm())
+                || jobs.handovers.has(order.vm(), Handover.Outcome.OPEN)
+                || jobs.handovers.has(order.vm(), Handover.Outcome.HELD)
                 || jobs.resetting.contains(order.vm())
                 || jobs.migrating.keySet().stream()
                                 .filter(vm -> !jobs.stuck.contains(vm))
@@ -100,7 +104,6 @@ public final class VmMover {
     public void send(Migrate order) {
         here(order).ifPresent(known -> {
             catalog.noteMove(known.entry(), order.destination(), shutdown.hasBegun());
-            tracker.leaves(order.vm(), order.destination());
             Definition definition = known.definition();
             if (definition != null && !definition.extrasOrNone().sent().equals(definition.extrasOrNone())) {
                 catalog.publishEdit(
@@ -118,6 +121,39 @@ public final class VmMover {
         return !extras.inTransit() || catalog.isConfirmed(order.vm(), order.destination());
     }
 
+    /** The handover of an order that {@link #isCurrent}. */
+    public Handover handover(Migrate order, long nowNs) {
+        Bundle.Vm known = here(order).orElseThrow();
+        VmEntry entry = known.entry();
+        lastToken = Math.max(lastToken + 1, nowNs);
+        return new Handover(
+                order,
+                entry.profile().name(),
+                new Handover.Mark(lastToken, entry.at(), entry.run()),
+                known.definition() == null || !known.definition().paused(),
+                Handover.Outcome.OPEN);
+    }
+
+    /** Call it with each new outcome, and before the first scan with those of an earlier agent process. */
+    public void note(Handover handover) {
+        jobs.handovers.put(handover);
+    }
+
+    /** Whether the guest has been resumed here, or the catalog has its end here. */
+    public boolean isSettled(Handover handover) {
+        return handover.outcome() == Handover.Outcome.STAYED
+                || (handover.outcome() == Handover.Outcome.LEFT
+                        && catalog.entries()
+                                .vm(handover.vm())
+                                .filter(entry -> tracker.runsHere(entry)
+                                        && entry.at().equals(handover.mark().from()))
+                                .isEmpty());
+    }
+
+    public void forget(Handover handover) {
+        jobs.handovers.remove(handover);
+    }
+
     /**
      * Takes over a migration that an earlier agent process began, and that libvirt may still carry out. Call it before
      * the first scan, and then {@link #supervise}.
@@ -126,7 +162,6 @@ public final class VmMover {
      */
     public void adopt(Migrate order, long supervisedNs, long nowNs) {
         jobs.migrating.put(order.vm(), order);
-        tracker.leaves(order.vm(), order.destination());
         supervisors.put(order.vm(), new MigrationSupervisor(order, true, millis(supervisedNs), millis(nowNs)));
     }
 
@@ -202,7 +237,6 @@ public final class VmMover {
                         known.entry(),
                         entry -> ownAbort.map(why -> entry.aborted(order.destination(), VmFailure.Abort.AGENT, why))
                                 .orElseGet(() -> failure.apply(entry))));
-        tracker.stays(order.vm());
         here(order)
                 .map(Bundle.Vm::entry)
                 .ifPresent(entry -> catalog.noteMove(entry, entry.at().host(), shutdown.hasBegun()));

@@ -3,7 +3,6 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.host.MigrationRoute;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
-import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmProfile;
 import java.io.IOException;
 import java.util.List;
@@ -21,11 +20,12 @@ public interface Hypervisor {
      *
      * @param id differs between two starts
      * @param settled false while it starts or is handed over in a migration
-     * @param migrated libvirt gives a migration as the reason for its state
+     * @param migrated a migration has brought it
+     * @param mark of the migration that has brought it, until its release. A paused VM with a mark is not settled
      */
-    record Active(long id, boolean settled, boolean migrated) {
+    record Active(long id, boolean settled, boolean migrated, Optional<Handover.Mark> mark) {
         public Active(long id, boolean settled) {
-            this(id, settled, false);
+            this(id, settled, false, Optional.empty());
         }
     }
 
@@ -135,7 +135,7 @@ public interface Hypervisor {
         /** qemu's allowed pause, unless somebody sets another. */
         public static final long DEFAULT_PAUSE_MS = 300;
 
-        /** How far the migration is. Only {@link #COPYING} and {@link #UNHEARD} come with statistics. */
+        /** How far the migration is. Only {@link #COPYING} comes with statistics. */
         public enum State {
             /** libvirt has not answered. */
             UNKNOWN,
@@ -143,24 +143,7 @@ public interface Hypervisor {
             NONE,
             COPYING,
             /** The guest is paused for the switch-over. */
-            SWITCHING,
-            /** The guest is paused, and libvirt has asked the destination to run it. */
-            HANDED_OVER,
-            /** As {@link #COPYING}, but libvirt on the destination has not answered since the last look. */
-            UNHEARD
-        }
-
-        public MigrationJob unheard() {
-            return new MigrationJob(
-                    State.UNHEARD,
-                    totalBytes,
-                    remainingBytes,
-                    sentBytes,
-                    dirtyBytesPerSecond,
-                    pass,
-                    throttlePercent,
-                    allowedPauseMs,
-                    elapsedMs);
+            SWITCHING
         }
 
         /** Without statistics. */
@@ -191,8 +174,9 @@ public interface Hypervisor {
     enum End {
         /** Its guest has shut down. */
         STOPPED,
-        /** Migrated or saved: its memory lives on elsewhere. */
-        MOVED,
+        MIGRATED,
+        /** Its memory is in a file. */
+        SAVED,
         CRASHED,
         /** Stopped by force, or reverted to a snapshot. */
         DESTROYED
@@ -222,13 +206,14 @@ public interface Hypervisor {
             throw new IOException("this hypervisor stores no definitions");
         }
 
-        /** Live-migrates to the libvirt daemon at the URI, and sends the guest's memory to the address. */
-        void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException;
+        /** Live-migrates the VM, and sends its memory to the address. It arrives paused, with the handover's mark. */
+        void migrate(Handover handover, MigrationRoute route, String address) throws IOException;
 
-        /** The same by a route, which may encrypt the guest's memory. */
-        default void migrate(RecoveryCalls.Migrate order, MigrationRoute route, String address) throws IOException {
-            migrate(order.vm(), route.uri(order.destination(), address), address, order.unsafe());
-        }
+        /** Lets the guest run that has arrived with this mark, unless its owner had paused it. */
+        default void release(VmId vm, Handover.Mark mark) throws IOException {}
+
+        /** Ends the paused copy that has arrived with this mark. */
+        default void discard(VmId vm, Handover.Mark mark) throws IOException {}
 
         /**
          * Finds volumes, CPU models and whatever else only the hypervisor knows. What it lacks is left out.

@@ -27,6 +27,7 @@ import io.quorumfence.agent.recovery.host.firmware.FirmwareInstall;
 import io.quorumfence.agent.recovery.host.firmware.FirmwareState;
 import io.quorumfence.agent.recovery.host.image.LockRights;
 import io.quorumfence.agent.recovery.host.xml.DiskXml;
+import io.quorumfence.agent.recovery.host.xml.HandoverXml;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Vitals;
@@ -55,6 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class LibvirtHypervisor implements Hypervisor {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtHypervisor.class);
     private static final Path ROOT = Path.of("/");
+    private static final int STARTED_BY_MIGRATION = 1;
     /** Nobody asks for the end of a VM that came and went between two scans. */
     private static final long END_NS = TimeUnit.MINUTES.toNanos(10);
 
@@ -76,6 +78,9 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     /** Of the domains that are shutting down. */
     private final Map<VmId, DomainEnds.Asker> askers = new ConcurrentHashMap<>();
+
+    /** Once a guest that arrived paused is resumed, its state no longer shows the migration. */
+    private final Map<VmId, Integer> arrivedIds = new ConcurrentHashMap<>();
 
     private final LibvirtTrials trials;
     private HostVms.@Nullable Snapshot listed;
@@ -130,11 +135,22 @@ public final class LibvirtHypervisor implements Hypervisor {
         domains.keySet().retainAll(now.vms().keySet());
         firmware.variables().keySet().retainAll(now.vms().keySet());
         ends.values().removeIf(end -> now.begunNs() - end.atNs > END_NS);
-        return now.vms().values().stream()
-                .filter(HostVms.Vm::isActive)
-                .map(HostVms.Vm::status)
-                .collect(Collectors.toMap(
-                        DomainStatus::vm, state -> new Active(state.id(), state.isSettled(), state.isMigrated())));
+        Map<VmId, Active> active = new HashMap<>();
+        for (HostVms.Vm vm : now.vms().values()) {
+            if (vm.isActive()) {
+                active.put(vm.status().vm(), active(vm.status(), vm.xml()));
+            }
+        }
+        return active;
+    }
+
+    private Active active(DomainStatus state, String xml) throws IOException {
+        Optional<Handover.Mark> mark = HandoverXml.read(xml).map(HandoverXml::mark);
+        return new Active(
+                state.id(),
+                state.isSettled() && !(mark.isPresent() && state.state() == DomainStatus.State.PAUSED),
+                state.isMigrated() || mark.isPresent() || arrivedIds.getOrDefault(state.vm(), -1) == state.id(),
+                mark);
     }
 
     private Map<VmId, HostVms.Vm> listed() {
@@ -286,9 +302,13 @@ public final class LibvirtHypervisor implements Hypervisor {
         if (event == LibvirtClient.Lifecycle.STARTED) {
             ends.remove(domain.vm);
             askers.remove(domain.vm);
+            if (detail == STARTED_BY_MIGRATION) {
+                arrivedIds.put(domain.vm, domain.id);
+            }
         } else if (event == LibvirtClient.Lifecycle.SHUTDOWN) {
             askers.put(domain.vm, DomainEnds.Asker.ofEvent(detail));
         } else if (event == LibvirtClient.Lifecycle.STOPPED) {
+            arrivedIds.remove(domain.vm);
             DomainEnds.Asker asker = Objects.requireNonNullElse(askers.remove(domain.vm), DomainEnds.Asker.UNKNOWN);
             DomainEnds.ofEvent(detail).ifPresent(end -> ends.put(domain.vm, new Ended(end, asker, System.nanoTime())));
         }
@@ -297,6 +317,7 @@ public final class LibvirtHypervisor implements Hypervisor {
     private void prepare(LibvirtClient client) throws IOException {
         ends.clear(); // A domain may have started and ended again while no event arrived.
         askers.clear();
+        arrivedIds.clear();
         client.onLifecycle(this::onEvent);
         libvirt.disconnect();
     }

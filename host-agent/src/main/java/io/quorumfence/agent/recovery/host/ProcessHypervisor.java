@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.MigrationRoute;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
 import io.quorumfence.agent.recovery.host.Hypervisor.StopMeans;
 import io.quorumfence.model.VmId;
@@ -77,7 +78,7 @@ public final class ProcessHypervisor implements Hypervisor, Hypervisor.Session {
     }
 
     @Override
-    public void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException {
+    public void migrate(Handover handover, MigrationRoute route, String address) throws IOException {
         throw new IOException("libvirt.driver process cannot migrate");
     }
 

@@ -5,6 +5,7 @@ import io.quorumfence.agent.host.Program;
 import io.quorumfence.agent.recovery.core.VmMover;
 import io.quorumfence.agent.recovery.core.migration.MigrationSupervisor;
 import io.quorumfence.agent.recovery.core.step.HostCommand.MigrationNote;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.runner.ReplicaFiles;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.file.DurableFiles;
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a note of each of this agent's migrations in the run directory, because libvirt goes on with a migration when
  * the agent ends. The next agent process adopts the noted migrations, and no others. Until then a script guards each.
- * The agent also uses that script for what libvirt has no call. A note that cannot be written does not stop its
- * migration. Any thread.
+ * The agent also uses that script for what libvirt has no call or no time limit. Each {@link Handover} has a note of
+ * its own, which may outlast the migration's. Any thread.
  */
 public final class MigrationNotes {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationNotes.class);
@@ -52,39 +53,86 @@ public final class MigrationNotes {
 
     /** What an earlier agent process has left. */
     List<MigrationNote> all() {
-        return Stream.ofNullable(directory.toFile().listFiles((parent, name) -> name.endsWith(".json")))
+        return load(".json", MigrationNote.class);
+    }
+
+    List<Handover> handovers() {
+        return load(".handover", Handover.class);
+    }
+
+    private <T extends Record> List<T> load(String suffix, Class<T> type) {
+        return Stream.ofNullable(directory.toFile().listFiles((parent, name) -> name.endsWith(suffix)))
                 .flatMap(Stream::of)
                 .map(File::toPath)
-                .flatMap(file -> ReplicaFiles.load(file, MigrationNote.class).stream())
+                .flatMap(file -> ReplicaFiles.load(file, type).stream())
                 .toList();
     }
 
     /** Writes the note, and starts the script, which ends when the note is gone. */
-    synchronized void begin(Migrate order) {
+    synchronized void begin(Migrate order) throws IOException {
+        install();
+        write(order);
+        long seconds = MigrationSupervisor.switchOverLimitMs(order) / 1_000;
+        script(order.vm(), "watch", VmMover.THROTTLE_LIMIT_PERCENT, seconds).stream("")
+                .close();
+    }
+
+    /** Writes the note, and starts a script that lets the guest go on even if this agent stops. */
+    synchronized void begin(Handover handover, String destinationUri) throws IOException {
+        ReplicaFiles.write(file(handover, ".handover"), handover);
+        script(handover, "follow", destinationUri).stream("").close();
+    }
+
+    private void install() throws IOException {
         try (InputStream script = Objects.requireNonNull(MigrationNotes.class.getResourceAsStream(GUARD))) {
             DurableFiles.privateDirectory(directory);
             DurableFiles.replace(directory.resolve(GUARD), new String(script.readAllBytes(), StandardCharsets.UTF_8));
-            write(order);
-            long seconds = MigrationSupervisor.switchOverLimitMs(order) / 1_000;
-            script(order.vm(), "watch", VmMover.THROTTLE_LIMIT_PERCENT, seconds).stream("")
-                    .close();
-        } catch (IOException e) {
-            LOG.warn(
-                    "if this agent stops, nothing will supervise the migration of VM {}: cannot use {}: {}",
-                    order.vm(),
-                    directory,
-                    Causes.of(e));
         }
+    }
+
+    synchronized void save(Handover handover) throws IOException {
+        if (Files.exists(file(handover, ".handover"))) {
+            ReplicaFiles.write(file(handover, ".handover"), handover);
+        }
+    }
+
+    /** Whether the script has seen the job fail. A later confirmation is that of somebody else's migration. */
+    boolean hasFailed(Handover handover) {
+        return Files.exists(file(handover, ".failed"));
+    }
+
+    synchronized void end(Handover handover) throws IOException {
+        Files.deleteIfExists(file(handover, ".handover"));
+        Files.deleteIfExists(file(handover, ".failed"));
+    }
+
+    private Path file(Handover handover, String suffix) {
+        return directory.resolve(handover.vm() + "." + handover.mark().token() + suffix);
     }
 
     /** Runs one of the script's verbs, and returns what it prints. Blocks for 15 s at most. */
     String run(VmId vm, Object... words) throws IOException {
-        Program.Ended ended = script(vm, words).finish("", Duration.ofSeconds(15));
+        return output(script(vm, words).finish("", Duration.ofSeconds(15)));
+    }
+
+    /** The same for a verb that makes several calls, each with a limit of its own. */
+    void run(Handover handover, String verb, String destinationUri) throws IOException {
+        output(script(handover, verb, destinationUri).finish("", Duration.ofMinutes(3)));
+    }
+
+    private static String output(Program.Ended ended) throws IOException {
         if (ended.code() != 0) {
             throw new IOException(
-                    ended.err().isBlank() ? ended.toString() : ended.err().strip());
+                    ended.err().isBlank()
+                            ? ended.toString()
+                            : ended.err().strip().replaceAll("\\s*\n", "; "));
         }
         return ended.out().strip();
+    }
+
+    private Program script(Handover handover, String verb, String destinationUri) {
+        Handover.Mark mark = handover.mark();
+        return script(handover.vm(), verb, mark.token(), mark.from().domainId(), handover.wasRunning(), destinationUri);
     }
 
     private Program script(VmId vm, Object... words) {

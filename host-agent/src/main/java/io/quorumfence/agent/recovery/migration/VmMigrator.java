@@ -1,17 +1,22 @@
 package io.quorumfence.agent.recovery.migration;
 
+import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.host.MigrationRoute;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.core.MigrationStep;
 import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.recovery.host.Handover;
+import io.quorumfence.agent.recovery.host.Handover.Source;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.agent.recovery.host.MigrationAccess;
+import io.quorumfence.agent.recovery.host.domain.ArrivedCopy;
 import io.quorumfence.agent.recovery.runner.RecoveryRunner;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +34,7 @@ public final class VmMigrator {
 
     private static final Logger LOG = LoggerFactory.getLogger(VmMigrator.class);
     private static final long LOOK_MS = 1_000;
+    private static final long SOURCE_POLL_MS = 4;
 
     private final Hypervisor hypervisor;
     private final Optional<MigrationAccess> access;
@@ -37,7 +43,8 @@ public final class VmMigrator {
     /** The questions that libvirt has not answered yet. */
     private final Map<VmId, Future<MigrationJob>> asked = new ConcurrentHashMap<>();
 
-    private final Map<VmId, DestinationWatch> destinations = new ConcurrentHashMap<>();
+    /** Opened while the memory is copied, because the guest is paused until its copy is released. */
+    private final Map<Handover.Mark, Future<LibvirtClient>> opened = new ConcurrentHashMap<>();
 
     public VmMigrator(Hypervisor hypervisor, MigrationNetwork network, MigrationNotes notes) {
         this.hypervisor = hypervisor;
@@ -47,7 +54,8 @@ public final class VmMigrator {
     }
 
     public void serve(RecoveryRunner runner, Executor threads) {
-        runner.run(HostCommand.MigrateVm.class, threads, it -> migrate(it.order()));
+        runner.run(HostCommand.MigrateVm.class, threads, it -> migrate(it.handover()));
+        serveHandovers(runner, threads);
         runner.serve(HostCommand.ReadMigration.class, threads, it -> look(it.order()));
         runner.serve(
                 HostCommand.IsActive.class, threads, it -> access.orElseThrow().isActive(it.vm()));
@@ -61,12 +69,10 @@ public final class VmMigrator {
                             notes.run(it.vm(), "disconnect").lines().count(),
                             it.vm());
                 case LIMIT_THROTTLE -> notes.run(it.vm(), "limit", it.amount());
-                case KILL_SOURCE -> notes.run(it.vm(), "kill");
             }
         });
         runner.serve(HostCommand.EndMigration.class, threads, it -> {
             asked.remove(it.vm());
-            Optional.ofNullable(destinations.remove(it.vm())).ifPresent(DestinationWatch::end);
             if (notes.hasLimitedThrottle(it.vm())) {
                 attempt(
                         "later migrations may throttle it too little",
@@ -78,27 +84,110 @@ public final class VmMigrator {
         });
     }
 
+    private void serveHandovers(RecoveryRunner runner, Executor threads) {
+        runner.serve(HostCommand.ReadSource.class, threads, it -> source(it.handover(), it.awaitsJob()));
+        runner.run(HostCommand.SaveHandover.class, threads, it -> notes.save(it.handover()));
+        runner.run(HostCommand.ReleaseCopy.class, threads, it -> release(it.handover()));
+        runner.run(HostCommand.DiscardCopy.class, threads, it -> {
+            if (access.isPresent()) {
+                notes.run(it.handover(), "discard", uri(it.handover()));
+            }
+        });
+        runner.run(HostCommand.ResumeSource.class, threads, it -> notes.run(it.handover(), "resume", ""));
+        runner.run(HostCommand.EndHandover.class, threads, it -> {
+            notes.end(it.handover());
+            Future<LibvirtClient> unused = opened.remove(it.handover().mark());
+            if (unused != null) {
+                try {
+                    unused.get().disconnect();
+                } catch (ExecutionException e) {
+                    LOG.debug("libvirt on a migration's destination was not reached: {}", Causes.of(e));
+                }
+            }
+        });
+    }
+
     /** The migrations of an earlier agent process. */
     public List<HostCommand.MigrationNote> inherit() {
         List<HostCommand.MigrationNote> all = access.isPresent() ? notes.all() : List.of();
-        all.forEach(note -> notes.begin(note.order()));
+        for (HostCommand.MigrationNote note : all) {
+            try {
+                notes.begin(note.order());
+            } catch (IOException e) {
+                LOG.warn(
+                        "if this agent stops, nothing will supervise the migration of VM {}: {}",
+                        note.order().vm(),
+                        Causes.of(e));
+            }
+        }
         return all;
     }
 
-    private void migrate(Migrate order) throws IOException {
+    public List<Handover> inheritHandovers() {
+        return access.isPresent() ? notes.handovers() : List.of();
+    }
+
+    private void migrate(Handover handover) throws IOException {
+        Migrate order = handover.order();
         try (Hypervisor.Session session = hypervisor.connect()) {
             String address = network.address(order);
+            MigrationRoute route = MigrationRoute.fromHere(order.transport());
             if (access.isPresent()) {
+                String uri = route.uri(order.destination(), address);
                 notes.begin(order);
+                notes.begin(handover, uri);
                 attempt(
                         "its guest may stay paused if the destination fails",
                         order.vm(),
                         "prepare",
                         address.replaceAll("[\\[\\]]", ""));
-                watch(order, address);
+                opened.put(handover.mark(), Threads.call("migration-destination", () -> LibvirtClient.connect(uri)));
             }
-            session.migrate(order, MigrationRoute.fromHere(order.transport()), address);
+            session.migrate(handover, route, address);
         }
+    }
+
+    private String uri(Handover handover) throws IOException {
+        Migrate order = handover.order();
+        return MigrationRoute.fromHere(order.transport()).uri(order.destination(), network.address(order));
+    }
+
+    private Source source(Handover handover, boolean awaitsJob) throws IOException, InterruptedException {
+        SourceCopy copy = new SourceCopy(
+                Path.of("/"), handover.name(), handover.mark().from().domainId());
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MS);
+        while (true) {
+            Source read = copy.read();
+            Source found = read == Source.CONFIRMED && notes.hasFailed(handover) ? Source.OTHER : read;
+            boolean waits = found == Source.MIGRATING || (awaitsJob && found != Source.CONFIRMED);
+            if (!waits || System.nanoTime() - endNs >= 0) {
+                return found;
+            }
+            Thread.sleep(SOURCE_POLL_MS);
+        }
+    }
+
+    /** A call to libvirt has no time limit, so every try but the first is the script's. */
+    private void release(Handover handover) throws IOException, InterruptedException {
+        Future<LibvirtClient> first = opened.remove(handover.mark());
+        if (first != null) {
+            try {
+                Threads.call("migration-release", () -> {
+                            LibvirtClient destination = first.get();
+                            try {
+                                ArrivedCopy.release(destination, handover.vm(), handover.mark());
+                                return handover;
+                            } finally {
+                                destination.disconnect();
+                            }
+                        })
+                        .get(LOOK_MS, TimeUnit.MILLISECONDS);
+                return;
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.debug("cannot release VM {} over the open connection: {}", handover.vm(), Causes.of(e));
+            }
+        }
+        notes.run(handover, "release", uri(handover));
     }
 
     private void attempt(String otherwise, VmId vm, Object... words) {
@@ -107,11 +196,6 @@ public final class VmMigrator {
         } catch (IOException e) {
             LOG.warn("cannot {} the migration of VM {}, so {}: {}", words[0], vm, otherwise, Causes.of(e));
         }
-    }
-
-    private DestinationWatch watch(Migrate order, String address) {
-        String uri = MigrationRoute.fromHere(order.transport()).uri(order.destination(), address);
-        return destinations.computeIfAbsent(order.vm(), vm -> DestinationWatch.of(uri));
     }
 
     /** qemu answers nothing during the switch-over, so libvirt's own state comes first. */
@@ -127,16 +211,6 @@ public final class VmMigrator {
         } catch (ExecutionException | TimeoutException e) {
             asked.values().removeIf(one -> one.equals(answer) && e instanceof ExecutionException);
         }
-        if (libvirt.isSwitchingOver(order.vm())) {
-            boolean isHandedOver = notes.run(order.vm(), "phase").equals("handed-over");
-            return MigrationJob.of(isHandedOver ? MigrationJob.State.HANDED_OVER : MigrationJob.State.SWITCHING);
-        }
-        if (job.state() != MigrationJob.State.COPYING) {
-            return job;
-        }
-        DestinationWatch known = destinations.get(order.vm());
-        // An adopted migration has none yet.
-        DestinationWatch destination = known == null ? watch(order, network.address(order)) : known;
-        return destination.wasHeard() ? job : job.unheard();
+        return libvirt.isSwitchingOver(order.vm()) ? MigrationJob.of(MigrationJob.State.SWITCHING) : job;
     }
 }

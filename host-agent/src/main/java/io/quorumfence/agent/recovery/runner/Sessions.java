@@ -91,6 +91,10 @@ public final class Sessions {
                 session.receive(receive.launch());
             } else if (action instanceof HostAction.AbortArrival abort) {
                 session.abortArrival(abort.vm(), abort.id());
+            } else if (action instanceof HostAction.Release release) {
+                session.release(release.vm(), release.mark());
+            } else if (action instanceof HostAction.Discard discard) {
+                session.discard(discard.vm(), discard.mark());
             }
         }
     }

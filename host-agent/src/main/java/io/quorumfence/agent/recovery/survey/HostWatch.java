@@ -101,7 +101,7 @@ public final class HostWatch {
                     described.put(vm, new Scan.Described(found, resources.identify(found.parts()), List.of())));
         }
         Map<VmId, Scan.Ending> ended = new HashMap<>();
-        command.ended().forEach(run -> ended.put(run.vm(), ending(run, Optional.ofNullable(stored.get(run.vm())))));
+        command.ended().forEach(run -> ended.put(run.vm(), ending(run)));
         return new Scan(command.begunNs(), command.cell(), active, stored, described, ended);
     }
 
@@ -122,11 +122,10 @@ public final class HostWatch {
                                 () -> RecoveryCore.backupFiles(published))));
     }
 
-    private Scan.Ending ending(HostCommand.LastRun run, Optional<Hypervisor.Stored> stored) {
+    private Scan.Ending ending(HostCommand.LastRun run) {
         Optional<Hypervisor.End> end = hypervisor.endOf(run.vm(), run.name());
         boolean isFenced = forced.isFenced(run.vm());
-        boolean isSaved = stored.filter(Hypervisor.Stored::saved).isPresent();
-        boolean hasMigrated = !isSaved && end.equals(Optional.of(Hypervisor.End.MOVED));
+        boolean hasMigrated = end.equals(Optional.of(Hypervisor.End.MIGRATED));
         return new Scan.Ending(
                 end,
                 isFenced,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A mark in the destination's heartbeat holds the VM if that host dies, so only a real change may set one. */
@@ -47,7 +48,7 @@ class ArrivalMarksTest {
 
     private void arrive() {
         destination.follow(source);
-        destination.active = new Hypervisor.Active(1, true, true);
+        destination.active = new Hypervisor.Active(1, true, true, Optional.empty());
         destination.scan();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,9 +21,9 @@ class ArrivalsTest {
         source.definition = STORED;
         source.scan();
         destination.follow(source);
-        source.end(Hypervisor.End.MOVED, false, false);
+        source.end(Hypervisor.End.MIGRATED, false, false);
         destination.follow(source);
-        destination.active = new Hypervisor.Active(1, true, true);
+        destination.active = new Hypervisor.Active(1, true, true, Optional.empty());
     }
 
     @Test

@@ -146,6 +146,21 @@ public final class CoreHost {
                 0));
     }
 
+    /** The record shows that this host has taken the VM in by a migration. */
+    void recordsOwner(HostId owner) {
+        permits.add(new Permit(
+                PERMIT - 1,
+                Permit.START_CLAIM + "1",
+                VM,
+                H1,
+                owner,
+                new Incarnation(1, BOOT),
+                PermitStage.REDEEMED,
+                Rung.TIME,
+                Optional.empty(),
+                0));
+    }
+
     StartStep redeemed(RecoveryCalls.Start order) {
         redeem();
         return starter.redeemed(order, Optional.empty(), cell(), nowNs);

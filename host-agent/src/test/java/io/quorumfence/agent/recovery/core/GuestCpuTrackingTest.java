@@ -49,11 +49,13 @@ class GuestCpuTrackingTest {
 
     @Test
     void aMigratedGuestKeepsThemUntilItIsStartedAgain() {
-        assertThat(scan(second, new Active(5, true, true), NEW)).containsExactly(OLD);
-        assertThat(scan(second, new Active(5, true, false), NEW))
+        assertThat(scan(second, new Active(5, true, true, Optional.empty()), NEW))
+                .containsExactly(OLD);
+        assertThat(scan(second, new Active(5, true, false, Optional.empty()), NEW))
                 .as("after a pause, libvirt no longer says that it migrated")
                 .containsExactly(OLD);
-        assertThat(scan(second, new Active(6, true, false), NEW)).containsExactly(NEW);
+        assertThat(scan(second, new Active(6, true, false, Optional.empty()), NEW))
+                .containsExactly(NEW);
     }
 
     @Test
@@ -61,7 +63,8 @@ class GuestCpuTrackingTest {
         assertThat(scan(first, new Active(1, true), OLD, "700", "one")).containsExactly(OLD, "700", "one");
         assertThat(scan(first, new Active(1, true), NEW, "900", "one")).containsExactly(OLD, "700", "one");
         second.follow(first);
-        assertThat(scan(second, new Active(5, true, true), NEW, "900", "two")).containsExactly(OLD, "700", "two");
+        assertThat(scan(second, new Active(5, true, true, Optional.empty()), NEW, "900", "two"))
+                .containsExactly(OLD, "700", "two");
     }
 
     @Test

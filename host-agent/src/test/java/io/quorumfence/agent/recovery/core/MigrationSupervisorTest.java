@@ -252,35 +252,6 @@ class MigrationSupervisorTest {
     }
 
     @Test
-    void killsTheSourceOnlyWhileLibvirtIsKnownToWaitForTheConfirmation() {
-        mover.order(DRAIN);
-        for (int second = 0; second < 10; second++) {
-            assertThat(look(MigrationJob.of(State.HANDED_OVER))).isEmpty();
-        }
-        assertThat(look(MigrationJob.of(State.UNKNOWN))).isEmpty();
-        assertThat(look(MigrationJob.of(State.HANDED_OVER))).get().isInstanceOf(MigrationStep.KillSource.class);
-        assertThat(look(MigrationJob.of(State.NONE))).isEmpty();
-    }
-
-    @Test
-    void aSilentLibvirtOnTheDestinationCountsOnlyWhileMemoryFlows() {
-        Qemu qemu = new Qemu(256 * GIB, GIB, MIB, GIGABIT);
-        mover.order(DRAIN);
-        run(qemu, 10);
-        qemu.linkRate = 0;
-        for (int second = 0; second < 20; second++) {
-            assertThat(look(qemu.afterASecond().unheard()).filter(MigrationStep.Abort.class::isInstance))
-                    .isEmpty();
-        }
-        qemu.linkRate = GIGABIT;
-        for (int second = 1; second < 8; second++) {
-            assertThat(look(qemu.afterASecond().unheard())).isEmpty();
-        }
-        look(qemu.afterASecond().unheard());
-        assertThat(mover.abortReason(VM)).get().asString().endsWith("its libvirt did not answer for 8 s");
-    }
-
-    @Test
     void leavesAnOwnersMigrationAlone() {
         mover.order(DRAIN);
         for (int second = 0; second < 100; second++) {

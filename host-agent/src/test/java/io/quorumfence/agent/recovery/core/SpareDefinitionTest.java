@@ -29,7 +29,7 @@ class SpareDefinitionTest {
     void theSourceStartsItOnlyWithDisksThatItHasNotLeft(
             String onSource, String lastRun, String there, boolean refuses) {
         run(source, "<source/>", onSource, onSource);
-        source.end(Hypervisor.End.MOVED, false, false);
+        source.end(Hypervisor.End.MIGRATED, false, false);
         fetch(destination, source, H1);
         run(destination, "<destination/>", there, lastRun);
         destination.parts = parts(there);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Definition.Extras;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
@@ -95,7 +96,7 @@ class VmMoverTest {
     void theDestinationAppliesTheExtrasOnceEvenIfTheSourceReportsItsEndFirst() {
         send();
         destination.follow(source);
-        source.end(Hypervisor.End.MOVED, false, false);
+        source.end(Hypervisor.End.MIGRATED, false, false);
         destination.follow(source);
         destination.active = new Hypervisor.Active(5, true);
 
@@ -143,7 +144,7 @@ class VmMoverTest {
                         List.of(), List.of(), List.of(new Catalog.Drain(CoreHost.H1, 1, true, "", "")), null));
         source.definition = new Definition("<domain/>", "<domain/>", false);
         send();
-        source.end(Hypervisor.End.MOVED, false, false);
+        source.end(Hypervisor.End.MIGRATED, false, false);
         assertThat(source.core
                         .survey(
                                 RecoveryCore.findings(source.core.surveyed(), part -> Part.Sight.present(List.of())),
@@ -165,8 +166,9 @@ class VmMoverTest {
         source.joined.put(H2, new HostEntry(H2, new Incarnation(1, BOOT), false));
         source.definition = new Definition("<domain/>", "<domain/>", false);
         send();
+        mover.note(mover.handover(ORDER, source.nowNs).with(Handover.Outcome.LEFT));
         source.definition = new Definition("<domain/>", "", false);
-        source.end(Hypervisor.End.MOVED, false, false);
+        source.end(Hypervisor.End.MIGRATED, false, false);
 
         assertThat(source.entry().state()).isEqualTo(VmEntry.State.RUNNING);
         assertThat(source.entry().at().host()).isEqualTo(H2);

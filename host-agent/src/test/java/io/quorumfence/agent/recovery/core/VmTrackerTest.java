@@ -26,7 +26,8 @@ class VmTrackerTest {
         "STOPPED, false, false, STOPPED",
         "STOPPED, true, false, LOST",
         "STOPPED, false, true, LOST",
-        "MOVED, true, true, STOPPED",
+        "SAVED, true, true, STOPPED",
+        "MIGRATED, true, true, VANISHED",
         "CRASHED, false, false, CRASHED",
         "CRASHED, true, false, LOST",
         ", false, false, VANISHED"
@@ -62,7 +63,7 @@ class VmTrackerTest {
         host.definition = new Definition("<domain/>", "<domain/>", false);
         host.scan();
         host.hasSavedImage = hasImage;
-        host.end(End.MOVED, false, shutsDown);
+        host.end(End.SAVED, false, shutsDown);
         assertThat(host.entry().state()).isEqualTo(expected);
         assertThat(host.entry().profile().resumes()).isEqualTo(expected == State.LOST);
         assertThat(host.entry().profile().startsAtBoot()).isEqualTo(expected == State.LOST);

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -160,7 +161,8 @@ class LibvirtErrorsTest {
                 BUILT_IN, new HostVms(BUILT_IN), () -> false, () -> {}, Path.of("unused"), List.of());
         hypervisor.list();
         System.gc();
-        for (Hypervisor.End end : Hypervisor.End.values()) {
+        // The test driver cannot migrate.
+        for (Hypervisor.End end : EnumSet.complementOf(EnumSet.of(Hypervisor.End.MIGRATED))) {
             VmId vm = Libvirt.once(BUILT_IN, client -> {
                 Domain domain = client.domainCreateXML(
                         "<domain type='test'><name>brief</name><memory>8192</memory><os><type>hvm</type></os></domain>",
@@ -168,8 +170,8 @@ class LibvirtErrorsTest {
                 switch (end) {
                     case STOPPED -> domain.shutdown();
                     case DESTROYED -> domain.destroy();
-                    case MOVED -> domain.save(dir.resolve("saved").toString());
-                    case CRASHED -> domain.coreDump(dir.resolve("core").toString(), 1);
+                    case SAVED -> domain.save(dir.resolve("saved").toString());
+                    default -> domain.coreDump(dir.resolve("core").toString(), 1);
                 }
                 return VmId.of(domain.getUUIDString());
             });

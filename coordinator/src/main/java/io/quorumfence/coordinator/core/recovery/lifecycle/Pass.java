@@ -297,7 +297,10 @@ public final class Pass {
         }
         if (entry.state() == VmEntry.State.VANISHED) {
             return Optional.of(VmOutlook.of(
-                    entry, Phase.HELD, RecoveryRefusal.END_UNKNOWN.code(), "it ended, and libvirt does not say why"));
+                    entry,
+                    Phase.HELD,
+                    RecoveryRefusal.END_UNKNOWN.code(),
+                    "it ended and libvirt does not say why, or it migrated to an unknown host"));
         }
         if (entry.state() == VmEntry.State.CRASHED && entry.crashes() > policy.maxRestartsOrDefault()) {
             return Optional.of(VmOutlook.of(

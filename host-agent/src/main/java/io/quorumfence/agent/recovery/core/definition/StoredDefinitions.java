@@ -221,7 +221,7 @@ public final class StoredDefinitions {
                     : scan.ended().containsKey(vm) && !ends.containsKey(vm);
             if (!scan.stored().containsKey(vm) && !jobs.hasOvertaken(vm, scan) && !isOpen) {
                 copies.remove(vm);
-                if (!scan.active().containsKey(vm)) {
+                if (!scan.active().containsKey(vm) && !scan.hasMigrated(vm)) {
                     acts.undefined(vm, isDeletion(copy), out);
                 }
             }

@@ -24,11 +24,6 @@ public final class MigrationSupervisor {
     /** A destination needs minutes to allocate the huge pages of a large guest, which runs unharmed meanwhile. */
     private static final long PREPARE_MS = 600_000;
 
-    /** Together, these two stay below the 25 to 30 s after which libvirt gives up on a silent destination. */
-    private static final long UNHEARD_MS = 8_000;
-
-    private static final long HANDED_OVER_MS = 10_000;
-
     /** A migration with this gain sends at most four times its backlog, and needs no more than a mild throttle. */
     private static final double GOOD_GAIN = 0.25;
 
@@ -53,9 +48,6 @@ public final class MigrationSupervisor {
     private long throttleRaisedMs;
     private long throttledSinceMs = NEVER;
     private long switchingSinceMs = NEVER;
-    private long handedOverSinceMs = NEVER;
-    private boolean hasKilled;
-    private long unheardMs;
     private int throttleLimitPercent;
     private long abortedMs = NEVER;
     private @Nullable String abortReason;
@@ -78,9 +70,6 @@ public final class MigrationSupervisor {
             return Optional.of(new MigrationStep.Ended());
         }
         observe(job, nowMs);
-        if (handedOverSinceMs != NEVER || hasKilled) {
-            return job.state() == State.HANDED_OVER ? awaitConfirmation(nowMs) : Optional.empty();
-        }
         if (switchingSinceMs != NEVER) {
             long pausedMs = nowMs - switchingSinceMs;
             long ownersMs = progress == null ? 0 : SILENT_MS + progress.job().allowedPauseMs();
@@ -105,17 +94,6 @@ public final class MigrationSupervisor {
     /** After this time a switch-over hangs, and only closing its connections lets the guest run again. */
     public static long switchOverLimitMs(Migrate order) {
         return SILENT_MS + order.limitsOrDefault().maxPauseMs();
-    }
-
-    /** libvirt would resume the guest here when it gives up, although the destination may have run it. */
-    private Optional<MigrationStep> awaitConfirmation(long nowMs) {
-        if (nowMs - handedOverSinceMs < HANDED_OVER_MS) {
-            return Optional.empty();
-        }
-        hasKilled = true;
-        abortReason = Abort.unready(order.destination()) + " to confirm the switch-over within "
-                + Phrases.roughly(HANDED_OVER_MS) + ", and may have run the guest";
-        return Optional.of(new MigrationStep.KillSource(abortReason));
     }
 
     /** Why this agent has aborted the migration. */
@@ -147,20 +125,14 @@ public final class MigrationSupervisor {
     /** An owner's migration began before this one was ordered, or after the adopted one had ended. */
     private boolean isAnothersJob(MigrationJob job, long nowMs) {
         long laterMs = nowMs - job.elapsedMs() - knownMs;
-        return progress == null
-                && (job.state() == State.COPYING || job.state() == State.UNHEARD)
-                && (isAdopted ? laterMs : -laterMs) > JOB_SLACK_MS;
+        return progress == null && job.state() == State.COPYING && (isAdopted ? laterMs : -laterMs) > JOB_SLACK_MS;
     }
 
     private void observe(MigrationJob job, long nowMs) {
         if (job.state() == State.UNKNOWN) {
             return;
         }
-        // While no memory flows, the switch-over comes no nearer, and the network may yet return.
-        boolean flows = progress != null && job.sentBytes() > progress.job().sentBytes();
-        unheardMs = job.state() != State.UNHEARD ? 0 : unheardMs + (flows ? nowMs - answeredMs : 0);
         answeredMs = nowMs;
-        handedOverSinceMs = job.state() == State.HANDED_OVER ? Math.min(handedOverSinceMs, nowMs) : NEVER;
         switchingSinceMs = job.state() == State.SWITCHING ? Math.min(switchingSinceMs, nowMs) : NEVER;
         if (job.totalBytes() == 0) {
             return;
@@ -192,10 +164,6 @@ public final class MigrationSupervisor {
         }
         if (answeredMs != nowMs) {
             return silence(nowMs);
-        }
-        if (unheardMs >= UNHEARD_MS) {
-            return Optional.of(Abort.unready(order.destination())
-                    + " to take the guest over: its libvirt did not answer for " + Phrases.roughly(unheardMs));
         }
         long stallMs = order.limitsOrDefault().stallMs();
         long blockedMs = nowMs - progress.flowedMs();

@@ -16,6 +16,7 @@ public final class Jobs {
     public final Set<VmId> resetting = new HashSet<>();
     public final Set<VmId> receiving = new HashSet<>();
     public final Map<VmId, Migrate> migrating = new TreeMap<>();
+    public final Handovers handovers = new Handovers();
     public final Map<VmId, GuestStops.Pending> stopping = new TreeMap<>();
 
     /** Those of {@link #stopping} that the agent has not given up asking. */

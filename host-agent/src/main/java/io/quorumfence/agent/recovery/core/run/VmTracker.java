@@ -7,6 +7,7 @@ import io.quorumfence.agent.recovery.core.HostCatalog;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.core.catalog.BalloonMoves;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -50,8 +51,8 @@ public final class VmTracker {
     /** The VMs that this process has started, until their extras are applied. */
     private final Set<VmId> restarted = new HashSet<>();
 
-    /** Where recovery is migrating VMs to, or has migrated them, until their end here is published. */
-    private final Map<VmId, HostId> destinations = new HashMap<>();
+    /** The VMs whose unreleased copy this process has discarded, until they run here again. */
+    private final Set<VmId> discarded = new HashSet<>();
 
     public VmTracker(HostId self, UUID bootId, HostCatalog catalog) {
         this.self = self;
@@ -73,6 +74,7 @@ public final class VmTracker {
                 return;
             }
             Scan.Described found = scan.described().get(vm);
+            active.mark().flatMap(mark -> verdict(scan, vm, active, mark)).ifPresent(out::add);
             if (!active.settled()) {
                 arriving(scan, vm, active, out);
             } else if (found != null) {
@@ -81,17 +83,23 @@ public final class VmTracker {
         });
         Map<VmId, State> states = new TreeMap<>();
         scan.ended().forEach((vm, ending) -> {
-            if (!jobs.hasOvertaken(vm, scan)) {
-                stateAfter(vm, ending, isSavedWithHost(scan, vm), nowNs).ifPresent(state -> states.put(vm, state));
+            // Even a qemu that has crashed may have handed its guest over.
+            if (!jobs.hasOvertaken(vm, scan) && !jobs.handovers.has(vm, Handover.Outcome.OPEN)) {
+                stateAfter(scan, vm, ending, jobs, nowNs).ifPresent(state -> states.put(vm, state));
             }
         });
         states.replaceAll((vm, state) -> orderOf(vm, scan, jobs)
                 .map(order -> order.plan() == null ? State.STOPPED : State.LOST)
                 .orElse(state));
         states.forEach((vm, state) -> {
+            runHere(vm)
+                    .ifPresent(entry ->
+                            handedOver(scan, entry, jobs).ifPresent(next -> catalog.count(entry, current -> next)));
             publishLastFirmware(vm, lastFirmware(scan, vm));
             ended(scan, vm, state, orderOf(vm, scan, jobs).map(StopCalls.Stop::plan), out);
         });
+        // A definition that a migration has left here is a spare one, wherever the VM has gone.
+        states.replaceAll((vm, state) -> scan.hasMigrated(vm) ? State.STOPPED : state);
         missingSinceNs.keySet().retainAll(scan.ended().keySet());
         runningSinceNs.keySet().retainAll(scan.active().keySet());
         balloons.retain(scan.active().keySet());
@@ -110,14 +118,6 @@ public final class VmTracker {
         runningSinceNs.put(vm, nowNs);
     }
 
-    public void leaves(VmId vm, HostId destination) {
-        destinations.put(vm, destination);
-    }
-
-    public void stays(VmId vm) {
-        destinations.remove(vm);
-    }
-
     public boolean wasRestarted(VmId vm) {
         return restarted.contains(vm);
     }
@@ -133,7 +133,7 @@ public final class VmTracker {
         runningSinceNs.put(entry.vm(), nowNs);
         restoredNs.remove(entry.vm());
         restarted.add(entry.vm());
-        stays(entry.vm());
+        discarded.remove(entry.vm());
         catalog.publishRun(
                 entry.started(new Location(self, bootId, id), entry.profile())
                         .described(
@@ -145,11 +145,35 @@ public final class VmTracker {
         catalog.noteMove(entry, self, catalog.entries().origin(entry).leavesForMaintenance(entry));
     }
 
+    /**
+     * What becomes of a copy that a migration has brought paused, if its source has not reached libvirt here. Only the
+     * source knows whether it has resumed the guest. So its end proves nothing, and only its handover counts.
+     */
+    private Optional<HostAction> verdict(Scan scan, VmId vm, Hypervisor.Active active, Handover.Mark mark) {
+        Optional<VmEntry> entry = catalog.entries().vm(vm).filter(known -> known.run() >= mark.run());
+        boolean isHandedOver = entry.filter(
+                        known -> known.run() == mark.run() + 1 && known.awaitsDestination() && runsHere(known))
+                .isPresent();
+        if (isHandedOver || active.settled()) {
+            return Optional.of(new HostAction.Release(vm, mark));
+        }
+        boolean hasSourceEnded = scan.cell().isOver(mark.from())
+                || entry.filter(known ->
+                                known.state() != State.RUNNING || !(known.at().equals(mark.from()) || runsHere(known)))
+                        .isPresent();
+        if (!hasSourceEnded || catalog.entries().isBehind(vm).isPresent()) {
+            return Optional.empty();
+        }
+        discarded.add(vm);
+        return Optional.of(new HostAction.Discard(vm, mark));
+    }
+
     /** The half-received qemu would keep the VM from restarting until libvirt's keepalive ends it. */
     private void arriving(Scan scan, VmId vm, Hypervisor.Active active, List<HostAction> out) {
         catalog.entries()
                 .vm(vm)
-                .filter(entry -> entry.state() == State.RUNNING
+                .filter(entry -> active.mark().isEmpty()
+                        && entry.state() == State.RUNNING
                         && !entry.at().host().equals(self)
                         && scan.cell().isOver(entry.at())
                         && catalog.entries().isBehind(vm).isEmpty())
@@ -200,7 +224,7 @@ public final class VmTracker {
                 catalog.publishRun(next.described(profile, machine), definition);
             }
             catalog.noteArrival(next);
-            stays(vm);
+            discarded.remove(vm);
             return;
         }
         VmEntry entry = known.entry();
@@ -232,15 +256,22 @@ public final class VmTracker {
         return ending != null && ending.hostShutsDown() && stored != null && stored.saved();
     }
 
-    private Optional<State> stateAfter(VmId vm, Scan.Ending ending, boolean isSavedWithHost, long nowNs) {
+    private Optional<State> stateAfter(Scan scan, VmId vm, Scan.Ending ending, Jobs jobs, long nowNs) {
         Hypervisor.End end = ending.end().orElse(null);
-        if (end == Hypervisor.End.MOVED) {
-            return Optional.of(isSavedWithHost ? State.LOST : State.STOPPED);
+        Optional<VmEntry> run = runHere(vm);
+        if (run.flatMap(entry -> handedOver(scan, entry, jobs)).isPresent()
+                || (end == Hypervisor.End.MIGRATED && run.isEmpty())) {
+            // That is only the state of this host's definition. The catalog gets the run on the destination.
+            return Optional.of(State.STOPPED);
         }
-        if (ending.fenced()) {
+        if (end == Hypervisor.End.SAVED) {
+            return Optional.of(isSavedWithHost(scan, vm) ? State.LOST : State.STOPPED);
+        }
+        if (end != Hypervisor.End.MIGRATED && (ending.fenced() || discarded.contains(vm))) {
             return Optional.of(State.LOST);
         }
-        if (end == null) {
+        // A VM that has migrated to an unknown host may run outside the cell, so only an operator restarts it.
+        if (end == null || end == Hypervisor.End.MIGRATED) {
             return nowNs - missingSinceNs.computeIfAbsent(vm, id -> nowNs) >= REASON_NS
                     ? Optional.of(State.VANISHED)
                     : Optional.empty();
@@ -263,13 +294,14 @@ public final class VmTracker {
                         .vm(vm)
                         .filter(entry -> entry.at().equals(order.at()))
                         .isPresent())
-                .filter(order -> !end.equals(Optional.of(Hypervisor.End.MOVED)));
+                .filter(order -> end.filter(how -> how == Hypervisor.End.MIGRATED || how == Hypervisor.End.SAVED)
+                        .isEmpty());
     }
 
     /** Empty after a migration, because the destination has the newer state. */
     private static List<Definition.SealedFile> lastFirmware(Scan scan, VmId vm) {
         Scan.Ending ending = Objects.requireNonNull(scan.ended().get(vm));
-        if (ending.end().equals(Optional.of(Hypervisor.End.MOVED)) && !isSavedWithHost(scan, vm)) {
+        if (scan.hasMigrated(vm)) {
             return List.of();
         }
         return scan.describedAsStored(vm)
@@ -307,9 +339,6 @@ public final class VmTracker {
         catalog.find(vm).filter(known -> runsHere(known.entry())).ifPresent(known -> {
             VmEntry entry = known.entry().ended(state);
             Scan.Ending ending = scan.ended().getOrDefault(vm, new Scan.Ending(Optional.empty(), false, false));
-            if (ending.end().equals(Optional.of(Hypervisor.End.MOVED)) && handOver(scan, known.entry())) {
-                return;
-            }
             if (state == State.LOST && isSavedWithHost(scan, vm)) {
                 entry = entry.redefined(entry.profile().saved());
             } else if (state == State.LOST
@@ -339,13 +368,23 @@ public final class VmTracker {
         });
     }
 
-    /** If the VM counted as stopped, nobody would restart it should its destination fail before publishing it. */
-    private boolean handOver(Scan scan, VmEntry entry) {
-        Hypervisor.Stored stored = scan.stored().get(entry.vm());
-        Optional<VmEntry> next = Optional.ofNullable(destinations.remove(entry.vm()))
-                .filter(any -> stored == null || !stored.saved())
-                .flatMap(host -> scan.cell().bootOf(host).map(boot -> entry.handedOver(host, boot)));
-        next.ifPresent(moved -> catalog.count(entry, current -> moved));
-        return next.isPresent();
+    private Optional<VmEntry> runHere(VmId vm) {
+        return catalog.entries().vm(vm).filter(this::runsHere);
+    }
+
+    /**
+     * The run that follows one which has ended here by a migration, whoever began that. With it, the VM restarts should
+     * its destination fail before publishing it. It also lets the destination release a copy that has arrived paused.
+     */
+    private Optional<VmEntry> handedOver(Scan scan, VmEntry entry, Jobs jobs) {
+        Optional<HostId> ordered = jobs.handovers.destinationOf(entry);
+        if (ordered.isPresent()) {
+            return scan.cell().bootOf(ordered.get()).map(boot -> entry.handedOver(ordered.get(), boot));
+        }
+        return scan.cell().owners(entry.vm()).entrySet().stream()
+                .filter(any -> scan.hasMigrated(entry.vm()))
+                .filter(owner -> !owner.getKey().equals(self) && !jobs.handovers.isStale(entry.vm(), owner.getKey()))
+                .map(owner -> entry.handedOver(owner.getKey(), owner.getValue()))
+                .findFirst();
     }
 }

@@ -12,6 +12,7 @@ import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.core.ShutdownBinding;
 import io.quorumfence.agent.recovery.core.StartStep;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -60,7 +61,7 @@ public sealed interface HostCommand<R> {
     /** Reads what an earlier process of this boot had under way, and begins to answer {@code qf-drain}. */
     record Inherit() implements HostCommand<Inherited> {}
 
-    record Inherited(Stops stops, List<MigrationNote> migrations) {}
+    record Inherited(Stops stops, List<MigrationNote> migrations, List<Handover> handovers) {}
 
     /** @param supervisedNs on the kernel's monotonic clock, which all processes of one boot share */
     record MigrationNote(Migrate order, long supervisedNs) {}
@@ -171,8 +172,29 @@ public sealed interface HostCommand<R> {
 
     record PowerOff() implements HostCommand<Done> {}
 
-    /** Notes the migration for the next process, and ends when the VM has left. */
-    record MigrateVm(Migrate order) implements HostCommand<Done> {}
+    /** Notes the migration for the next process, and ends with libvirt's call. The guest arrives paused. */
+    record MigrateVm(Handover handover) implements HostCommand<Done> {}
+
+    /**
+     * Waits for up to a second while libvirt has the job, and ends at once when that has been confirmed.
+     *
+     * @param awaitsJob it also waits while libvirt has none
+     */
+    record ReadSource(Handover handover, boolean awaitsJob) implements HostCommand<Handover.Source> {}
+
+    /** Keeps the outcome for the next process. */
+    record SaveHandover(Handover handover) implements HostCommand<Done> {}
+
+    /** Has the destination's libvirt release its copy. It succeeds if that has none, and has a time limit. */
+    record ReleaseCopy(Handover handover) implements HostCommand<Done> {}
+
+    /** The same to end that copy. */
+    record DiscardCopy(Handover handover) implements HostCommand<Done> {}
+
+    /** Resumes the guest here if it is still {@link Handover.Source#HELD}. It has a time limit. */
+    record ResumeSource(Handover handover) implements HostCommand<Done> {}
+
+    record EndHandover(Handover handover) implements HostCommand<Done> {}
 
     /** Renews the note, and reads the statistics within two seconds. */
     record ReadMigration(Migrate order) implements HostCommand<Hypervisor.MigrationJob> {}
@@ -185,8 +207,7 @@ public sealed interface HostCommand<R> {
             /** The amount is in percent. */
             LIMIT_THROTTLE,
             ABORT,
-            DISCONNECT,
-            KILL_SOURCE
+            DISCONNECT
         }
     }
 

@@ -211,7 +211,7 @@ public final class HostRecovery {
             agenda.issue(
                     new HostCommand.Inherit(),
                     this::load,
-                    failure -> load(new HostCommand.Inherited(HostCommand.Stops.NONE, List.of())));
+                    failure -> load(new HostCommand.Inherited(HostCommand.Stops.NONE, List.of(), List.of())));
         }
         return isEnabled;
     }
@@ -228,6 +228,7 @@ public final class HostRecovery {
         awaitLoad(files, () -> {
             isLoaded = true;
             isKnown = true;
+            inherited.handovers().forEach(one -> new SwitchOver(agenda, core.mover(), scans, one).adopt());
             inherited.migrations().forEach(note -> migration(note.order()).adopt(note.supervisedNs()));
             learnNames();
             scans.prepare();

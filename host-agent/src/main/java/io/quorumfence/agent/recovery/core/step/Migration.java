@@ -5,6 +5,7 @@ import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.VmMover;
 import io.quorumfence.agent.recovery.core.step.Call.Failure;
 import io.quorumfence.agent.recovery.core.step.HostCommand.Steer;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -18,7 +19,8 @@ import java.util.function.BooleanSupplier;
 /** Takes one migration through the steps of {@link VmMover}. No call to libvirt can hold up a deadline. */
 final class Migration {
 
-    private static final long HANDOVER_NS = 10 * Agenda.SECOND;
+    private static final long PUBLICATION_NS = 10 * Agenda.SECOND;
+    private static final long OUTCOME_NS = 2 * Agenda.SECOND;
     private static final String UNSUPERVISED = "it hung, or throttled the guest by more than "
             + VmMover.THROTTLE_LIMIT_PERCENT + " %, while the agent was not running";
     private static final Failure MISSED = Failure.of("it failed or was aborted, and the agent missed libvirt's reason"
@@ -53,18 +55,27 @@ final class Migration {
         require(scans.next(), "libvirt on " + self + " did not describe the VM", () -> {
             mover.send(order);
             String unconfirmed = order.destination() + " did not confirm the VM's autostart and snapshots";
-            require(() -> mover.isReceived(order), unconfirmed, () -> {
-                agenda.attempt(new HostCommand.MigrateVm(order), failure -> {
-                    hasReturned = true;
-                    result = failure;
-                });
-                follow();
-            });
+            require(() -> mover.isReceived(order), unconfirmed, this::migrate);
         });
     }
 
+    private void migrate() {
+        Handover handover = mover.handover(order, agenda.nowNs);
+        SwitchOver switchOver = new SwitchOver(agenda, mover, scans, handover);
+        agenda.attempt(new HostCommand.MigrateVm(handover), failure -> {
+            switchOver.callEnded(failure.isEmpty());
+            // Neither a shutdown of this host nor another try should overtake the outcome.
+            agenda.await(switchOver::hasTried, OUTCOME_NS, () -> {
+                hasReturned = true;
+                result = failure;
+            });
+        });
+        switchOver.begin();
+        follow();
+    }
+
     private void require(BooleanSupplier condition, String otherwise, Runnable then) {
-        agenda.await(condition, HANDOVER_NS, () -> {
+        agenda.await(condition, PUBLICATION_NS, () -> {
             Optional<String> why = mover.isCurrent(order)
                     ? HostRecovery.whyDisabled(agenda)
                     : Optional.of("it has ended or was started again");
@@ -117,9 +128,6 @@ final class Migration {
             }
         } else if (step instanceof MigrationStep.LimitThrottle limit) {
             steer(Steer.Means.LIMIT_THROTTLE, limit.percent(), "limit the throttle of");
-        } else if (step instanceof MigrationStep.KillSource kill) {
-            agenda.warn("killing the paused qemu of VM " + name + " so that it cannot run twice: " + kill.why());
-            steer(Steer.Means.KILL_SOURCE, 0, "kill the source of");
         }
         follow();
     }

@@ -217,6 +217,14 @@ final class Scans {
             once(action, update.vm(), "update the disks in the definition");
         } else if (action instanceof HostAction.AbortArrival abort) {
             once(action, abort.vm(), "end the migration");
+        } else if (action instanceof HostAction.Release release) {
+            once(action, release.vm(), "release the migrated copy");
+        } else if (action instanceof HostAction.Discard discard) {
+            if (!resting.contains(action)) {
+                agenda.warn("discarding the paused copy of VM " + core.nameOf(discard.vm()) + ", because "
+                        + discard.mark().from().host() + " has not confirmed its migration and may have run it since");
+            }
+            once(action, discard.vm(), "discard the migrated copy");
         }
     }
 

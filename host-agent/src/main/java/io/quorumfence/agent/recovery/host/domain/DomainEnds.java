@@ -134,7 +134,8 @@ public final class DomainEnds {
         return switch (reason) {
             case "shutdown" -> Optional.of(End.STOPPED);
             case "destroyed", "from_snapshot" -> Optional.of(End.DESTROYED);
-            case "migrated", "saved" -> Optional.of(End.MOVED);
+            case "migrated" -> Optional.of(End.MIGRATED);
+            case "saved" -> Optional.of(End.SAVED);
             case "crashed", "failed", "daemon" -> Optional.of(End.CRASHED);
             default -> Optional.empty();
         };

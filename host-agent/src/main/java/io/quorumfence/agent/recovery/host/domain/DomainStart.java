@@ -117,7 +117,8 @@ public record DomainStart(LibvirtClient connection, Backups backups, FirmwareHom
     }
 
     long create(String xml, boolean paused) throws LibvirtException, IOException {
-        Domain domain = connection.domainCreateXML(DomainXml.keepingTpmState(xml), paused ? START_PAUSED : 0);
+        Domain domain = connection.domainCreateXML(
+                DomainXml.keepingTpmState(DomainXml.withoutArrivalMark(xml)), paused ? START_PAUSED : 0);
         return Libvirt.using(domain, Domain::free, Domain::getID);
     }
 

@@ -8,12 +8,14 @@ import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.host.MigrationRoute;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.agent.recovery.host.Xml;
 import io.quorumfence.agent.recovery.host.firmware.FirmwareHome;
 import io.quorumfence.agent.recovery.host.firmware.FirmwareState;
 import io.quorumfence.agent.recovery.host.xml.DiskXml;
 import io.quorumfence.agent.recovery.host.xml.DomainXml;
+import io.quorumfence.agent.recovery.host.xml.HandoverXml;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.libvirt.Domain;
+import org.libvirt.DomainInfo;
 import org.libvirt.Error.ErrorNumber;
 import org.libvirt.LibvirtException;
 import org.slf4j.Logger;
@@ -43,6 +46,7 @@ public final class LibvirtSession implements Hypervisor.Session {
     private static final long TUNNELLED = 1 << 2;
     private static final long PERSIST_DESTINATION = 1 << 3;
     private static final long UNDEFINE_SOURCE = 1 << 4;
+    private static final long PAUSED = 1 << 5;
     private static final long UNSAFE = 1 << 9;
     private static final long ABORT_ON_IO_ERROR = 1 << 12;
     private static final long AUTO_CONVERGE = 1 << 13;
@@ -151,15 +155,24 @@ public final class LibvirtSession implements Hypervisor.Session {
     }
 
     @Override
-    public void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException {
-        with(vm, domain -> {
-            migrate(vm, domain, uri, address, unsafe ? UNSAFE : 0);
-            return domain;
+    public void release(VmId vm, Handover.Mark mark) throws IOException {
+        call(() -> {
+            ArrivedCopy.release(connection, vm, mark);
+            return mark;
         });
     }
 
     @Override
-    public void migrate(RecoveryCalls.Migrate order, MigrationRoute route, String address) throws IOException {
+    public void discard(VmId vm, Handover.Mark mark) throws IOException {
+        call(() -> {
+            ArrivedCopy.discard(connection, vm, mark);
+            return mark;
+        });
+    }
+
+    @Override
+    public void migrate(Handover handover, MigrationRoute route, String address) throws IOException {
+        RecoveryCalls.Migrate order = handover.order();
         long options = (order.unsafe() ? UNSAFE : 0)
                 | switch (route.memory()) {
                     case TLS -> TLS | PARALLEL;
@@ -171,7 +184,7 @@ public final class LibvirtSession implements Hypervisor.Session {
                 if (order.limitsOrDefault().maxPauseMs() < Hypervisor.MigrationJob.DEFAULT_PAUSE_MS) {
                     domain.migrateSetMaxDowntime(order.limitsOrDefault().maxPauseMs());
                 }
-                migrate(order.vm(), domain, route.uri(order.destination(), address), address, options);
+                migrate(handover, domain, route.uri(order.destination(), address), address, options);
             } catch (LibvirtException e) {
                 throw e.getError().getCode() == ErrorNumber.VIR_ERR_OPERATION_ABORTED
                         ? new Hypervisor.Aborted(e)
@@ -182,8 +195,9 @@ public final class LibvirtSession implements Hypervisor.Session {
     }
 
     /** libvirt deletes the TPM's state on the host that loses the domain, even from a directory that both share. */
-    private void migrate(VmId vm, Domain domain, String uri, String address, long options)
+    private void migrate(Handover handover, Domain domain, String uri, String address, long options)
             throws LibvirtException, IOException {
+        VmId vm = handover.vm();
         DomainDefinition live = DomainDefinition.parse(DomainReader.liveXml(domain));
         if (PausedArrival.mayBe(connection, domain, live)) {
             throw new IOException("the VM may have been paused since its last migration, and qemu would then crash in"
@@ -200,6 +214,7 @@ public final class LibvirtSession implements Hypervisor.Session {
         }
         long flags = LIVE
                 | PEER_TO_PEER
+                | PAUSED
                 | ABORT_ON_IO_ERROR
                 | AUTO_CONVERGE
                 | options
@@ -208,8 +223,9 @@ public final class LibvirtSession implements Hypervisor.Session {
         Set<String> unplugged = new HashSet<>();
         while (true) {
             try {
-                String xml = DomainXml.forMigration(DomainReader.liveXml(domain), sharesTpm)
-                        .orElse(null);
+                boolean resumes = domain.getInfo().state != DomainInfo.DomainState.VIR_DOMAIN_PAUSED;
+                String xml = DomainXml.forMigration(
+                        DomainReader.liveXml(domain), sharesTpm, new HandoverXml(handover.mark(), resumes));
                 domain.migrateToURI(uri, (flags & TUNNELLED) != 0 ? null : "tcp://" + address, xml, flags, null, 0);
                 break;
             } catch (LibvirtException e) {

@@ -20,14 +20,14 @@ import org.w3c.dom.Element;
 /** Reads a domain's XML as libvirt prints it, and adapts it for a start. */
 public final class DomainXml {
     private static final Pattern ARRIVAL =
-            Pattern.compile("\\s*<qf:arrival xmlns:qf=\"urn:quorumfence:hook:1\"[^>]*/>");
+            Pattern.compile("\\s*<(qf:arrival xmlns:qf=\"urn:quorumfence:hook:1\"|qfh:handover )[^>]*/>");
     private static final Pattern EMPTY_METADATA = Pattern.compile("\\s*<metadata>\\s*</metadata>");
     /** The needs that a host can look for by their names alone. */
     private static final Pattern NAMED_NEED = Pattern.compile("(path|network|interface|pool) .*|secret \\S+");
 
     private DomainXml() {}
 
-    /** The hook's migration mark is good for one arrival, so a restart must not carry it. */
+    /** The marks of the hook and of a handover are good for one arrival, so no other start may carry them. */
     public static String withoutArrivalMark(String xml) {
         return EMPTY_METADATA.matcher(ARRIVAL.matcher(xml).replaceAll("")).replaceAll("");
     }
@@ -121,16 +121,16 @@ public final class DomainXml {
         return Xml.print(domain);
     }
 
-    /** The XML for the destination of a migration, which may lack removable media; empty if the domain's will do. */
-    public static Optional<String> forMigration(String xml, boolean sharesTpm) throws IOException {
+    /** The XML for the destination of a migration, which may lack removable media. */
+    public static String forMigration(String xml, boolean sharesTpm, HandoverXml handover) throws IOException {
         DomainDefinition domain = DomainDefinition.parse(sharesTpm ? keepingTpmState(xml) : xml);
-        List<Element> media = domain.disks().stream()
+        domain.disks().stream()
                 .filter(disk -> DiskXml.use(domain, disk) == Part.Use.OPTIONAL)
                 .flatMap(disk -> Xml.all(disk.xml(), "source"))
                 .filter(source -> source.hasAttribute("file") || source.hasAttribute("volume"))
-                .toList();
-        media.forEach(source -> source.setAttribute("startupPolicy", "optional"));
-        return sharesTpm || !media.isEmpty() ? Optional.of(Xml.print(domain.xml())) : Optional.empty();
+                .forEach(source -> source.setAttribute("startupPolicy", "optional"));
+        handover.addTo(domain.xml());
+        return Xml.print(domain.xml());
     }
 
     public static Stream<Element> emulatedTpms(Element domain) {

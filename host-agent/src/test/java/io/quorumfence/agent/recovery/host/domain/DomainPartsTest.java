@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.host.DiskViews;
 import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Xml;
 import io.quorumfence.agent.recovery.host.firmware.FirmwareState;
 import io.quorumfence.agent.recovery.host.xml.DeviceXml;
 import io.quorumfence.agent.recovery.host.xml.DiskXml;
 import io.quorumfence.agent.recovery.host.xml.DomainXml;
+import io.quorumfence.agent.recovery.host.xml.HandoverXml;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -122,8 +127,10 @@ class DomainPartsTest {
 
     @Test
     void letsTheDestinationOfAMigrationDropAMedium() throws IOException {
-        assertThat(DomainXml.forMigration(domain(DISK), false)).isEmpty();
-        assertThat(DomainXml.forMigration(domain(DISK + CDROM), false).orElseThrow())
+        HandoverXml mark = new HandoverXml(
+                new Handover.Mark(1, new VmEntry.Location(new HostId("h1"), new UUID(0, 1), 2), 3), true);
+        assertThat(DomainXml.forMigration(domain(DISK), false, mark)).doesNotContain("startupPolicy");
+        assertThat(DomainXml.forMigration(domain(DISK + CDROM), false, mark))
                 .containsOnlyOnce("startupPolicy=\"optional\"");
     }
 
