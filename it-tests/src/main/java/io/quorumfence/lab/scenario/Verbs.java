@@ -28,6 +28,7 @@ final class Verbs {
         ProgramVerbs.addTo(verbs);
         StrainVerbs.addTo(verbs);
         VmVerbs.addTo(verbs);
+        SwitchOverVerbs.addTo(verbs);
         MemberVerbs.addTo(verbs);
         WaitVerbs.addTo(verbs);
         SshVerbs.addTo(verbs);
