@@ -37,15 +37,15 @@ Init ==
 Says(g, h) == IF (g \in settled /\ ~Has("SettledStamp")) \/ (g = h /\ ~Has("OwnBeat")) THEN 0 ELSE beat[g]
 IsBehind(h) == \E g \in Hosts : Says(g, h) > Known(h).stamp
 
-(* A change that the agent did not watch is an edit only if it keeps the images of the definition before. *)
-IsEdit(h) == files[h].seen # {} /\
-    (state[h] = "watching" \/ files[h].seen \subseteq stored[h] \/ ~Has("UnwatchedChangeKeepsDisks"))
+IsEdit(h) == files[h].seen # {}
 Base(h) ==
     IF stored[h] = Known(h).definition THEN stored[h]
     ELSE IF stored[h] # files[h].seen /\ ~IsEdit(h) THEN {}
     ELSE IF files[h].seen = Known(h).definition THEN files[h].seen ELSE files[h].base
-Continues(h) == stored[h] # {} /\ Known(h).stamp > 0 /\
-    (Base(h) = Known(h).definition \/ (~Has("MadeFromTheLast") /\ Known(h).home = h))
+(* However a definition has arrived, it must not go back to an image below the VM's latest. *)
+KeepsImages(h) == Known(h).definition \subseteq stored[h] \/ ~Has("DisksAreJudged")
+Continues(h) == stored[h] # {} /\ Known(h).stamp > 0 /\ KeepsImages(h) /\
+    Base(h) = Known(h).definition
 IsCurrent(h) == Continues(h) /\ ~IsBehind(h)
 
 Publish(h, definition, isMarked) ==
@@ -89,11 +89,12 @@ HostBackedUp ==
     /\ ~wasRestored /\ backup' = [stored |-> stored[First], files |-> files[First]]
     /\ UNCHANGED <<stored, files, state, beat, settled, published, images, stamp, wasRestored>>
 
-(* The agent's files go back too, stay as they are, or are lost. *)
+(* The agent's files go back too, stay as they are, or are lost. Those of a running agent stay. *)
 HostRestored ==
-    /\ ~IsUp(First) /\ ~wasRestored /\ wasRestored' = TRUE
+    /\ ~wasRestored /\ wasRestored' = TRUE
     /\ stored' = [stored EXCEPT ![First] = backup.stored]
-    /\ \E those \in {backup.files, files[First], NoFiles} : files' = [files EXCEPT ![First] = those]
+    /\ \E those \in {files[First]} \cup (IF IsUp(First) THEN {} ELSE {backup.files, NoFiles}) :
+         files' = [files EXCEPT ![First] = those]
     /\ UNCHANGED <<state, beat, settled, backup, published, images, stamp>>
 
 Next ==

@@ -38,6 +38,7 @@ class ModelTest {
                 "InventoryTwoHosts",
                 "LineageTwoHosts",
                 "ForgetTwoHosts",
+                "AwayOneVm",
                 "IntentTwoHosts",
                 "DisableOneStorage",
                 "CellOffThreeHosts",
@@ -172,13 +173,18 @@ class ModelTest {
 
     static Stream<Arguments> rulesOfDefinitions() {
         return Stream.of(
-                arguments("LineageTwoHosts", Set.of("MadeFromTheLast"), "NoOutdatedStart"),
-                arguments("LineageTwoHosts", Set.of("UnwatchedChangeKeepsDisks"), "NoOutdatedStart"),
+                arguments("LineageTwoHosts", Set.of("DisksAreJudged"), "NoOutdatedStart"),
                 arguments("LineageTwoHosts", Set.of("HookHeedsMarks"), "NoOutdatedStart"),
                 arguments("LineageTwoHosts", Set.of("EditsAreMarked"), "NoOutdatedStart"),
                 arguments("LineageTwoHosts", Set.of("SettledStamp"), "NoOutdatedStart"),
                 arguments("LineageTwoHosts", Set.of("OwnBeat"), "NoOutdatedStart"),
                 arguments("LineageTwoHosts", Set.of("BehindPublishesNothing"), "NobodyOverrules"),
+                arguments("AwayOneVm", Set.of("StandInReports"), "NoOutdatedStart"),
+                arguments("AwayOneVm", Set.of("FilesFirst"), "NoOutdatedStart"),
+                arguments("AwayOneVm", Set.of("UnfetchedIsReported"), "NoOutdatedStart"),
+                arguments("AwayOneVm", Set.of("StandInKeepsReports"), "NoOutdatedStart"),
+                arguments("AwayOneVm", Set.of("ReportOutlastsEntry"), "NoOutdatedStart"),
+                arguments("AwayOneVm", Set.of("ReportNamesItsStamp"), "UnchangedRestarts"),
                 arguments("IntentTwoHosts", Set.of("ReportsItsStarts"), "OutcomeIsFinal"),
                 arguments("IntentTwoHosts", Set.of("EveryHostConfirms"), "OutcomeIsFinal"),
                 arguments("IntentTwoHosts", Set.of("AgentChecksIntent"), "OutcomeIsFinal"),
