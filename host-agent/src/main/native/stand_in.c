@@ -10,6 +10,7 @@
 #include "exits.h"
 #include "keeper_realtime.h"
 #include "rawclock.h"
+#include "stand_in_changes.h"
 #include "stand_in_host.h"
 #include "stand_in_net.h"
 #include "stand_in_vms.h"
@@ -21,6 +22,9 @@ static struct stand_in core;
 static struct stand_in_host host;
 static struct stand_in_net net;
 static struct vm_search vms;
+static struct change_watch changes;
+static bool takes_changes[BRIEF_PEERS_MAX]; /* by each peer's last request */
+static const char *run;
 static bool speaking;
 
 /* Under systemd, standard error is the journal's socket. A journal that hangs loses the line. */
@@ -51,6 +55,34 @@ static void send_round(void) {
     }
 }
 
+static void send_changes(size_t peer) {
+    uint8_t datagram[DATAGRAM_BYTES_MAX];
+    for (struct span words = {changes.latest.words, changes.latest.length}; takes_changes[peer] && words.length > 0;) {
+        struct span bytes = {datagram, datagram_changes(&core.brief, peer, &words, datagram)};
+        for (size_t plane = 0; plane < core.brief.plane_count; plane++)
+            net_send(&net, &core.brief, plane, peer, bytes);
+    }
+}
+
+/* Each round repeats the report, because datagrams get lost. */
+static void report_changes(bool is_round) {
+    bool is_due = changes_tick(&changes, run) || is_round;
+    for (size_t peer = 0; is_due && peer < core.brief.peer_count; peer++)
+        send_changes(peer);
+}
+
+static void hear_of_changes(size_t peer, struct span datagram) {
+    struct datagram found;
+    if (!datagram_read(&core.brief, peer, datagram, &found))
+        return;
+    if (found.kind == DATAGRAM_CHANGES) {
+        changes_keep(host.run, core.brief.peers[peer].host.name, found.words);
+    } else if (found.kind == DATAGRAM_REQUEST && takes_changes[peer] != found.takes_changes) {
+        takes_changes[peer] = found.takes_changes;
+        send_changes(peer);
+    }
+}
+
 static void summon_agent(void) {
     tell("<3>Too few hosts answer to renew this host's lease. The stand-in asks systemd to start the agent.\n");
     host_summon_agent(&host);
@@ -76,6 +108,7 @@ static void step(size_t plane, size_t peer, struct span datagram) {
     if (host.generation != generation) {
         /* Addresses and peers may be others now. The next look shows whether the agent overwrote this brief. */
         net_close(&net);
+        memset(takes_changes, 0, sizeof takes_changes);
         return;
     }
     view.empty_ns = vms_empty_ns(&vms);
@@ -89,6 +122,10 @@ static void step(size_t plane, size_t peer, struct span datagram) {
         host_renew(&host, &view, &orders);
     if (orders.round)
         send_round();
+    if (datagram.length == 0)
+        report_changes(orders.round);
+    else
+        hear_of_changes(peer, datagram);
     if (orders.search)
         vms_search(&vms, view.now_ns);
     if (orders.summon)
@@ -127,9 +164,10 @@ int main(int argc, char **argv) {
     (void)keeper_real_time();
     (void)keeper_spare_from_oom();
 
+    run = argv[2];
     net_init(&net);
     host.can_share = net_can_be_raw();
-    while (!host_open(&host, argv[2]))
+    while (!host_open(&host, run))
         listen_for_a_tick();
     while (!host_take_over(&host))
         listen_for_a_tick();

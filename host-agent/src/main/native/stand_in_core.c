@@ -299,7 +299,7 @@ void stand_in_step(struct stand_in *s, const struct stand_in_view *view, size_t 
         answer_question(s, view, peer, &found, orders, answer);
     } else if (found.kind == DATAGRAM_COUNT) {
         take_count(s, &found);
-    } else {
+    } else if (found.kind == DATAGRAM_ANSWER) {
         take_answer(s, view, peer, &found, orders);
         give_up_permit(&s->brief, view, peer, &found, orders, answer);
     }

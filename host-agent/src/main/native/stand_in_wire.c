@@ -11,6 +11,7 @@
 #define PHASES 3
 #define ACTIONS 9
 #define WATCHDOGS 4
+#define WORDS_MAX 15
 
 static const struct span magic_and_format = {(const uint8_t *)"QFDG\x01\x00", 6};
 
@@ -81,14 +82,21 @@ static void read_count(struct reader *from, struct datagram *found) {
     found->counted = take_bytes(from, 1, BRIEF_PEERS_MAX);
 }
 
+static void read_changes(struct reader *from, struct datagram *found) {
+    uint64_t count = take_number(from, 1, WORDS_MAX);
+    found->words = from->rest;
+    while (count-- > 0)
+        (void)take_bytes(from, 1, WORD_BYTES_MAX);
+}
+
 bool datagram_read(const struct brief *brief, size_t peer, struct span bytes, struct datagram *found) {
     if (peer >= brief->peer_count || bytes.length < TAG_BYTES || bytes.length > DATAGRAM_BYTES_MAX)
         return false;
     const struct span sealed = {bytes.at, bytes.length - TAG_BYTES};
     struct reader from = {sealed, false};
     bool ours = span_equals(take_fixed(&from, magic_and_format.length), magic_and_format);
-    *found = (struct datagram){.kind = take_octet(&from, DATAGRAM_REQUEST, DATAGRAM_COUNT)};
-    (void)take_fixed(&from, 1); /* flags */
+    *found = (struct datagram){.kind = take_octet(&from, DATAGRAM_REQUEST, DATAGRAM_CHANGES)};
+    found->takes_changes = (take_octet(&from, 0, UINT8_MAX) & REQUEST_TAKES_CHANGES) != 0;
     ours &= span_equals(take_fixed(&from, brief->cell.length), brief->cell);
     if (!ours || !is_sealed(brief, take_fixed(&from, 4), sealed))
         return false;
@@ -100,8 +108,12 @@ bool datagram_read(const struct brief *brief, size_t peer, struct span bytes, st
         read_answer(&from, found);
     else if (found->kind == DATAGRAM_QUESTION)
         read_question(&from, found);
-    else
+    else if (found->kind == DATAGRAM_COUNT)
         read_count(&from, found);
+    else if (found->kind == DATAGRAM_CHANGES)
+        read_changes(&from, found);
+    else
+        return false;
     return ours && is_read_whole(&from);
 }
 
@@ -146,7 +158,7 @@ static uint8_t *put_with_hold(uint8_t *at, struct span fields, int64_t left_ns, 
 
 size_t datagram_request(const struct brief *brief, size_t peer, uint64_t sequence, uint64_t echo, int64_t left_ns,
                         uint8_t flags, uint8_t *to) {
-    flags |= FROM_STAND_IN | TAKES_MESSAGES;
+    flags |= FROM_STAND_IN | TAKES_MESSAGES | REQUEST_TAKES_CHANGES;
     uint8_t *at = put_fixed(begin(brief, peer, DATAGRAM_REQUEST, flags, to), brief->before_sequence);
     at = put_number(put_number(at, sequence), echo);
     return seal(brief, to, put_with_hold(at, brief->behind_echo, left_ns, &to[FLAGS_OFFSET]));
@@ -167,4 +179,15 @@ size_t datagram_vote(const struct brief *brief, size_t peer, const struct datagr
     at = put_number(put_bytes(at, question->suspect), question->token);
     *at++ = (uint8_t)opinion;
     return seal(brief, to, put_number(at, (uint64_t)age_ns));
+}
+
+size_t datagram_changes(const struct brief *brief, size_t peer, struct span *words, uint8_t *to) {
+    struct reader from = {*words, false};
+    uint64_t count = 0;
+    for (; count < WORDS_MAX && from.rest.length > 0; count++)
+        (void)take_bytes(&from, 1, WORD_BYTES_MAX);
+    uint8_t *at = put_number(begin(brief, peer, DATAGRAM_CHANGES, 0, to), count);
+    at = put_fixed(at, (struct span){words->at, from.bad ? 0 : words->length - from.rest.length});
+    *words = from.bad ? (struct span){NULL, 0} : from.rest;
+    return seal(brief, to, at);
 }

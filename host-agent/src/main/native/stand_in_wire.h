@@ -11,6 +11,10 @@
 /* Flags of a request. */
 #define REQUEST_NO_VMS 2
 #define REQUEST_VOTES 16
+#define REQUEST_TAKES_CHANGES 32
+
+/* Of a report of changed VMs. */
+#define WORD_BYTES_MAX 63
 
 enum datagram_kind {
     DATAGRAM_REQUEST = 1,
@@ -18,6 +22,7 @@ enum datagram_kind {
     DATAGRAM_QUESTION = 3,
     DATAGRAM_COUNT = 4,
     DATAGRAM_VOTE = 5, /* only sent */
+    DATAGRAM_CHANGES = 7,
 };
 enum opinion { OPINION_SEEN = 1, OPINION_SILENT = 2, OPINION_UNFIT = 3 };
 enum answer_kind { ANSWER_ACKNOWLEDGED = 1, ANSWER_FENCED = 2, ANSWER_ABSTAINED = 3, ANSWER_FROZEN = 4 };
@@ -28,7 +33,8 @@ struct datagram {
     uint64_t counter;  /* of the host that asks for an acknowledgement; of a question's suspect; in a count, its own */
     uint64_t sequence; /* in a question, what the vote repeats */
     uint64_t membership;
-    bool joined;             /* of a request */
+    bool joined;             /* of a request, like the next */
+    bool takes_changes;
     enum answer_kind answer; /* of an answer, like the two that follow */
     uint64_t nonce;
     uint64_t token;      /* also of a question: the claim to promise for, or 0 */
@@ -38,6 +44,7 @@ struct datagram {
     uint64_t record_version;
     uint64_t epoch;      /* of a count, like the next */
     struct span counted; /* a byte for each of the first peers, not 0 if it is counted */
+    struct span words;   /* of a report of changes, each behind a byte with its length */
 };
 
 /* False unless it is sealed with a key of the cell, well formed, from that peer and for this host. */
@@ -50,5 +57,7 @@ size_t datagram_request(const struct brief *brief, size_t peer, uint64_t sequenc
 size_t datagram_answer(const struct brief *brief, size_t peer, const struct datagram *answer, uint8_t *to);
 size_t datagram_vote(const struct brief *brief, size_t peer, const struct datagram *question, enum opinion opinion,
                      int64_t age_ns, uint8_t *to);
+/* Takes as many words from the front of `words` as fit. */
+size_t datagram_changes(const struct brief *brief, size_t peer, struct span *words, uint8_t *to);
 
 #endif

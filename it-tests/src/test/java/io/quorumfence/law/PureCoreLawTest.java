@@ -19,8 +19,11 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.FirmwareToStart;
 import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.host.LocalFirmware;
+import io.quorumfence.agent.recovery.host.WatchedFile;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.SplittableRandom;
@@ -70,7 +73,12 @@ class PureCoreLawTest {
 
     /** Released values that live beside their adapters. */
     private static final DescribedPredicate<JavaClass> RECOVERY_VALUES = belongToAnyOf(
-                    Definition.class, Handover.class, Hypervisor.class)
+                    Definition.class,
+                    Handover.class,
+                    Hypervisor.class,
+                    FirmwareToStart.class,
+                    LocalFirmware.class,
+                    WatchedFile.class)
             .and(DescribedPredicate.describe("records and enums", type -> type.isRecord() || type.isEnum()));
 
     private static final DescribedPredicate<JavaClass> BANNED_TYPES = belongToAnyOf(

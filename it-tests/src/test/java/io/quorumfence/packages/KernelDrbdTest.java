@@ -81,10 +81,13 @@ class KernelDrbdTest {
         cell.awaitWriting(second, "mover");
         third.await("drbdadm role r0 | grep Secondary/Primary");
         onBoth("drbdadm adjust r0");
-        cell.awaitProtected("mover");
+        cell.awaitRecovery("mover", "DRBD has no quorum rule");
 
         long written = cell.counts(second, DISK).writes();
-        cell.failOver(second, third, "mover");
+        second.powerOff();
+        cell.awaitRecovery("mover", "blocked");
+        cell.host(1).run("qf vm retry mover --force");
+        cell.awaitWriting(third, "mover");
         assertThat(cell.counts(third, DISK)).matches(now -> now.writes() > written && now.boots() == 2);
     }
 
@@ -116,7 +119,7 @@ class KernelDrbdTest {
     private void promoteByHook(String vm) throws IOException {
         onBoth(recipe("Promotion", "```sh\n(.*?)```"));
         cell.host(1).run("qf vm policy " + vm + " --hosts kvm2,kvm3");
-        cell.awaitProtected(vm);
+        cell.awaitRecovery(vm, "DRBD has no quorum rule");
     }
 
     private void onBoth(String script) {

@@ -67,4 +67,16 @@ public sealed interface PeerMessage {
      */
     record JoinRequest(HostId from, HostId to, Incarnation life, long replaces, int membership)
             implements PeerMessage {}
+
+    /**
+     * A stand-in's report of the VMs whose entries in the catalog are outdated. It goes only to peers whose requests
+     * ask for it, and recovery takes it, not the fencing core.
+     *
+     * @param words as the host's last agent has left them in its watch list
+     */
+    record Changes(HostId from, HostId to, List<String> words) implements PeerMessage {
+        public Changes {
+            words = List.copyOf(words);
+        }
+    }
 }

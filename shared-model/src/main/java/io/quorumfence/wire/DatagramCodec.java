@@ -40,6 +40,9 @@ public final class DatagramCodec {
 
     private static final int VOTES = 16;
 
+    /** Without it a stand-in sends no {@link PeerMessage.Changes}, which 0.6 would log as malformed. */
+    private static final int TAKES_CHANGES = 32;
+
     private final Seals seals;
     private final long cell;
 
@@ -80,7 +83,7 @@ public final class DatagramCodec {
         to.number(request.membership());
         to.number(request.epoch());
         int flags = (request.standIn() ? FROM_STAND_IN : 0) | (request.noVms() ? NO_VMS : 0);
-        flags |= TAKES_MESSAGES | (request.votes() ? VOTES : 0);
+        flags |= TAKES_MESSAGES | TAKES_CHANGES | (request.votes() ? VOTES : 0);
         Terms terms = request.terms();
         if (terms.isAlone() && terms.selfNs() < Long.MAX_VALUE) {
             flags |= ROUNDED_LEASE;

@@ -12,6 +12,7 @@ final class MessageCodec {
     private static final int COUNT = 4;
     private static final int VOTE = 5;
     private static final int JOIN_REQUEST = 6;
+    private static final int CHANGES = 7;
 
     private MessageCodec() {}
 
@@ -42,6 +43,11 @@ final class MessageCodec {
             to.number(request.replaces());
             to.number(request.membership());
             return JOIN_REQUEST;
+        }
+        if (message instanceof PeerMessage.Changes changes) {
+            to.number(changes.words().size());
+            changes.words().forEach(to::text);
+            return CHANGES;
         }
         PeerMessage.Vote vote = (PeerMessage.Vote) message;
         to.number(vote.askedNs());
@@ -89,6 +95,11 @@ final class MessageCodec {
             case JOIN_REQUEST ->
                 new PeerMessage.JoinRequest(
                         host(from), host(from), TermsCodec.readIncarnation(from), from.number(), from.small());
+            case CHANGES ->
+                new PeerMessage.Changes(
+                        host(from),
+                        host(from),
+                        Stream.generate(from::text).limit(from.count()).toList());
             default -> throw new MalformedException("kind " + kind);
         };
     }

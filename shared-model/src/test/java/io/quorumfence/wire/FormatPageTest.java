@@ -127,7 +127,7 @@ class FormatPageTest {
         Map<Object, Object> expected = new LinkedHashMap<>((Map<?, ?>) Plain.of(value));
         int flags = (Boolean.TRUE.equals(expected.remove("stand in")) ? 1 : 0)
                 | (Boolean.TRUE.equals(expected.remove("no vms")) ? 2 : 0)
-                | (value instanceof AckRequest ? 8 : 0)
+                | (value instanceof AckRequest ? 8 | 32 : 0)
                 | (Boolean.TRUE.equals(expected.remove("votes")) ? 16 : 0);
         if (value instanceof AckRequest request && request.terms().isAlone()) {
             Map<Object, Object> terms = new LinkedHashMap<>((Map<?, ?>) Plain.of(request.terms()));

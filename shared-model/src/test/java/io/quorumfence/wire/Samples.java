@@ -142,7 +142,8 @@ final class Samples {
         HostId from = host(below(16));
         HostId to = host(below(16));
         Optional<FenceToken> token = below(2) == 0 ? Optional.empty() : Optional.of(new FenceToken(1 + below(999)));
-        return switch (below(4)) {
+        return switch (below(5)) {
+            case 3 -> new PeerMessage.Changes(from, to, List.of("a.run." + number(), "b"));
             case 0 ->
                 new PeerMessage.Question(
                         from, to, number(), number(), host(below(16)), number(), number(), token, number());

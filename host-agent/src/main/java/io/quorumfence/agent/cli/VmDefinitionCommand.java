@@ -98,7 +98,7 @@ public final class VmDefinitionCommand {
             @Option(names = "--force", description = FORCE) boolean force) {
         return run(target, repair -> {
             repair.check(force);
-            repair.define(file == null ? target.xml(repair.definition()) : TextFile.read(file), this::say);
+            repair.define(file == null ? target.xml(repair.definition()) : TextFile.read(file), force, this::say);
         });
     }
 
@@ -119,7 +119,7 @@ public final class VmDefinitionCommand {
                 if (after.equals(before)) {
                     say("Nothing was changed.");
                 } else {
-                    repair.define(after, this::say);
+                    repair.define(after, force, this::say);
                 }
             } catch (IOException | StartException e) {
                 throw StartException.unavailable(Phrases.ended(Causes.of(e)) + " Your text is in " + file);

@@ -57,7 +57,7 @@ final class VmRepair {
         }
     }
 
-    void define(String xml, Consumer<String> out) throws IOException, InterruptedException {
+    void define(String xml, boolean isForced, Consumer<String> out) throws IOException, InterruptedException {
         ManualDefinition.requireUuid(xml, vm.entry().vm());
         // An editor may have been open for long.
         if (again().stream()
@@ -70,7 +70,7 @@ final class VmRepair {
         String digest = ManualDefinition.define(config.vms().uri(), xml, extras(), out);
         agent.ask(
                 VmLookup.DEFINED,
-                new JsonObject(Messages.toMap(new VmLookup.Defined(vm.entry().vm(), digest))));
+                new JsonObject(Messages.toMap(new VmLookup.Defined(vm.entry().vm(), digest, isForced ? true : null))));
         out.accept("VM " + name + " is defined on " + config.cell().host() + ".");
         boolean isStopped = vm.entry().state() == VmEntry.State.STOPPED;
         if (!isStopped && vm.definition().extrasOrNone().autostart() && !extras().autostart()) {
@@ -86,7 +86,8 @@ final class VmRepair {
         }
         for (int look = 0; !again().stream().allMatch(now -> has(now, digest)); look++) {
             if (look == LOOKS) {
-                throw StartException.unavailable("the agent has not taken the new definition yet; see qf recovery");
+                throw StartException.unavailable("the agent has not taken the new definition yet; see qf recovery"
+                        + (isForced ? "" : ". A return to an image that the VM has left needs --force"));
             }
             Thread.sleep(LOOK_MS);
         }

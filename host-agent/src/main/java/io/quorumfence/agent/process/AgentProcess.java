@@ -146,14 +146,13 @@ public final class AgentProcess {
         SelfFenceFile memory = new SelfFenceFile(config.journal(), config.run(), inbox);
         MacKeys keys = Secrets.macKeys(config.security());
         StorageLanes lanes = lanes(keys, inbox);
-        PeerDatagrams datagrams = new PeerDatagrams(
-                cell, config.ports().datagram(), new WireDatagrams(keys, cell.cell()), inbox, meters, clock::nowNs);
         TlsFiles tls = tls(config.security());
         PeerCalls calls = new PeerCalls(PeerSettings.of(cell, config.ports().http(), tls), inbox);
         LocalEffects local = effects(keeper, tmpfs, memory, inbox);
         AlertLedger ledger = new AlertLedger(this::standingAlerts, local::execute, clock::nowNs);
         Callers callers = callers(boot.bootId(), tls, keys, inbox, local, ledger);
         lanes.exchangeMarks(callers.recovery()::marks, callers.recovery()::heard);
+        PeerDatagrams datagrams = datagrams(keys, callers.recovery().takingReports(inbox));
         JournalLog journal = new JournalLog(
                 config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log")), names), withheld, names);
         datagramLoop.warmUp();
@@ -195,6 +194,11 @@ public final class AgentProcess {
         }
         startAlerts(ledger, journal);
         tellStart();
+    }
+
+    private PeerDatagrams datagrams(MacKeys keys, Consumer<Observation> inbox) {
+        return new PeerDatagrams(
+                cell, config.ports().datagram(), new WireDatagrams(keys, cell.cell()), inbox, meters, clock::nowNs);
     }
 
     private void leave(StandInPort port, AgentLoop agent, RecoveryAgent recovery) {

@@ -27,17 +27,21 @@ import io.quorumfence.agent.recovery.runner.PeerFeeds;
 import io.quorumfence.agent.recovery.runner.RecoveryRunner;
 import io.quorumfence.agent.recovery.runner.ReplicaFiles;
 import io.quorumfence.agent.recovery.runner.Sessions;
+import io.quorumfence.agent.recovery.runner.StandInFiles;
 import io.quorumfence.agent.recovery.survey.HostSurvey;
 import io.quorumfence.agent.recovery.survey.HostWatch;
 import io.quorumfence.agent.recovery.survey.ImageChains;
+import io.quorumfence.agent.recovery.survey.ImageLooks;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.file.DurableFiles;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
@@ -142,6 +146,7 @@ public final class RecoveryAgent {
                     checks.run(hypervisor, check.parts(), check.leftovers(), check.known(), check.proof());
             return new HostCommand.Checked(found.sights(), found.overlay());
         });
+        runner.serve(HostCommand.LookAtImages.class, threads, it -> ImageLooks.of(it.question(), resources));
         runner.serve(HostCommand.Redeem.class, threads, it -> permits.redeem(it.permit(), it.vm()));
         runner.run(HostCommand.EndPermit.class, RecoveryRunner.AT_ONCE, it -> permits.end(it.permit(), it.isIdle()));
         runner.serve(HostCommand.ReadImages.class, threads, it -> it.images().read());
@@ -155,6 +160,8 @@ public final class RecoveryAgent {
 
     private void serveFiles() {
         Path stops = spec.run().resolve("stops.json");
+        StandInFiles standIn = new StandInFiles(spec.run());
+        runner.run(HostCommand.Watch.class, Threads.queueing("watch-list", 1), it -> standIn.write(it.vms()));
         runner.serve(
                 HostCommand.FindCatalog.class,
                 threads,
@@ -164,7 +171,8 @@ public final class RecoveryAgent {
             return new HostCommand.Inherited(
                     ReplicaFiles.load(stops, HostCommand.Stops.class).orElse(HostCommand.Stops.NONE),
                     migrator.inherit(),
-                    migrator.inheritHandovers());
+                    migrator.inheritHandovers(),
+                    standIn.reports());
         });
         runner.run(HostCommand.Stops.class, threads, it -> ReplicaFiles.write(stops, it));
         // In a directory of its own, because it is written while the catalog's files are.
@@ -326,6 +334,18 @@ public final class RecoveryAgent {
             inbox.accept(request);
             if (request instanceof RequestObservation.GrantAsked asked) {
                 runner.tell(new HostInput.PermitAsked(asked));
+            }
+        };
+    }
+
+    /** Takes the stand-ins' reports out of the datagrams, and passes the others on. Does not block. */
+    public Consumer<Observation> takingReports(Consumer<Observation> inbox) {
+        return datagram -> {
+            if (datagram instanceof PeerObservation.MessageArrived arrived
+                    && arrived.message() instanceof PeerMessage.Changes report) {
+                runner.tell(new HostInput.ChangesReported(report.from(), report.words()));
+            } else {
+                inbox.accept(datagram);
             }
         };
     }

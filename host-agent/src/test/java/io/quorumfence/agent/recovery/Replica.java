@@ -83,7 +83,7 @@ final class Replica {
         if (command instanceof HostCommand.FindCatalog) {
             return Optional.of(true);
         } else if (command instanceof HostCommand.Inherit) {
-            return Optional.of(new HostCommand.Inherited(HostCommand.Stops.NONE, List.of(), List.of()));
+            return Optional.of(new HostCommand.Inherited(HostCommand.Stops.NONE, List.of(), List.of(), List.of()));
         } else if (command instanceof HostCommand.ListCatalog) {
             return Optional.of(ReplicaFiles.listCatalog(directory));
         } else if (command instanceof HostCommand.LoadCatalog load) {

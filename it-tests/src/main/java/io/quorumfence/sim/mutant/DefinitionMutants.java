@@ -8,8 +8,8 @@ final class DefinitionMutants {
     private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
     private static final String MODEL = "shared-model/src/main/java/io/quorumfence/model/recovery/";
     private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
-    private static final Mutant.Edit EVERY_CHANGE_IS_AN_EDIT = new Mutant.Edit(
-            AGENT, "DefinitionChanges.java", "isWatched(vm) && (wasCurrent || digests.isEmpty())", "true");
+    private static final Mutant.Edit EVERY_CHANGE_IS_AN_EDIT =
+            new Mutant.Edit(AGENT, "DefinitionChanges.java", "isWatched(vm) && digests.isEmpty()", "true");
 
     private DefinitionMutants() {}
 
@@ -22,6 +22,9 @@ final class DefinitionMutants {
                         lastDefinitions(),
                         stoppedVms(),
                         lineage(),
+                        firmware(),
+                        leftImages(),
+                        awayChanges(),
                         deletions())
                 .flatMap(List::stream)
                 .toList();
@@ -63,6 +66,72 @@ final class DefinitionMutants {
                                 "hold(StoredVm.entry(vm, copy, VmEntry.State.STOPPED))",
                                 "Optional.ofNullable(copy.machine().hold())")
                         .shownBy("stopped-vm-ran-unheard"));
+    }
+
+    private static List<Mutant> firmware() {
+        String file = "FirmwareHistory";
+        return List.of(
+                agent(
+                                "old-variables-published",
+                                "StoppedVms",
+                                "!firmware.accepts(vm, here.firmware(), old.firmware())",
+                                "false")
+                        .shownBy("variables-restored-stopped-files-go-back"),
+                agent("restored-history-counts", file, "(hadThem && mayDiffer)", "mayDiffer")
+                        .shownBy("variables-restored-down-files-go-back"),
+                agent("earlier-variables-win", file, "Set.copyOf(note.earlier)", "Set.of()")
+                        .shownBy("variables-restored-down-files-stay"),
+                agent("variables-change-while-off", file, "(hadThem && mayDiffer)", "hadThem")
+                        .shownBy("variables-replaced-while-off"),
+                agent("own-variables-never-win", file, "(hadThem && mayDiffer)", "false")
+                        .shownBy("variables-of-last-moment"));
+    }
+
+    private static List<Mutant> leftImages() {
+        return List.of(
+                agent("left-image-is-an-edit", "DefinitionJudge", ".or(() -> goesBack(copy))", "")
+                        .shownBy("left-image-defined"),
+                agent(
+                                "hook-trusts-the-last-scan",
+                                "StoredDefinitions",
+                                "left.ofStart(vm, all)",
+                                "Optional.<String>empty()")
+                        .shownBy("left-image-started-at-once"),
+                agent(
+                                "overlay-hides-left-image",
+                                "LeftImages",
+                                "loss(vm, disks, look, true)",
+                                "loss(vm, disks, look, false)")
+                        .shownBy("left-image-under-overlay"),
+                agent("old-definition-published-unheld", "StoppedVms", "if (goesBack) {", "if (false) {")
+                        .shownBy("left-image-defined-in-run"),
+                agent("every-choice-is-forced", "StoredDefinitions", "(choice.isForced", "(true")
+                        .shownBy("left-image-chosen"),
+                agent("commit-needs-force", "LeftImages", "!(isSamePlace && isRewritten)", "true")
+                        .shownBy("left-image-committed"));
+    }
+
+    private static List<Mutant> awayChanges() {
+        String file = "AwayChanges";
+        return List.of(
+                agent("no-watch-list", file, "found.description().files()", "List.of()")
+                        .shownBy("away-disk-moves"),
+                agent("kept-reports-unread", "HostRecovery", "inherited.reports().forEach(this::reported);", "")
+                        .shownBy("away-on-all-hosts"),
+                agent("report-outdates-every-entry", file, "entry.stamp() < below", "true")
+                        .shownBy("away-and-back"),
+                agent("report-outdates-every-copy", file, "copy.revision() < below", "true")
+                        .shownBy("away-stopped-vm-edited"),
+                agent("stopped-vm-unreported", file, "catalog.copies().holdForItsHost(vm, copy, hold)", "{}")
+                        .shownBy("away-stopped-vm-edited"),
+                agent(
+                                "hook-ignores-reports",
+                                "HostCatalog",
+                                "Machine.Hold.changedOn(version.home()).equals(version.hold())",
+                                "false")
+                        .shownBy("away-spare-started"),
+                agent("late-entry-lifts-hold", "Feeds", "core.away().holdAgain();", "")
+                        .shownBy("away-entry-late"));
     }
 
     private static List<Mutant> deletions() {
@@ -112,13 +181,17 @@ final class DefinitionMutants {
                         .shownBy("edit-unheard"),
                 agent("settled-stamp-ignored", "HostCatalog", "marks.settled() > catalog.reached(host)", "false")
                         .shownBy("restored-boots-first-files-go-back"),
-                agent("every-change-is-an-edit", changes, "isWatched(vm) && (wasCurrent || digests.isEmpty())", "true")
-                        .shownBy("restored-stopped-files-stay"),
-                agent("outdated-spare-is-an-edit", changes, "before != null && !wasCurrent &&", "false &&")
+                agent("every-change-is-an-edit", changes, "isWatched(vm) && digests.isEmpty()", "true")
+                        .shownBy("restored-in-commit"),
+                agent(
+                                "outdated-spare-is-an-edit",
+                                changes,
+                                "isWatched(vm) && !keepsStaleDisk(before, stored, current)",
+                                "true")
                         .shownBy("spare-changes-while-off"),
-                agent("deleted-vm-stays-deleted", changes, " || digests.isEmpty()", "")
+                agent("deleted-vm-stays-deleted", changes, "isWatched(vm) && digests.isEmpty()", "false")
                         .shownBy("deleted-vm-defined-again"),
-                agent("restore-is-a-pivot", changes, "(isSameBoot && (before == null || hadJob))", "hadJob")
+                agent("restore-is-a-pivot", changes, "? before.bootId().equals(bootId)", "? true")
                         .shownBy("restored-in-commit"),
                 agent(
                                 "any-peer-ends-the-loss",
@@ -126,8 +199,6 @@ final class DefinitionMutants {
                                 "fetchedFrom.containsAll(peers)",
                                 "!fetchedFrom.isEmpty()")
                         .shownBy("restored-beside-stale-peer"),
-                agent("backing-files-unread", changes, "needs(all).containsAll(written)", "false")
-                        .shownBy("snapshot-before-crash"),
                 agent(
                                 "hook-trusts-its-note",
                                 "RecoveryCore",
@@ -140,7 +211,7 @@ final class DefinitionMutants {
                                 "acts.doubt(vm, stored.name(), verdict.why(), out);",
                                 "")
                         .shownBy("restored-down-files-go-back"),
-                agent("doubt-outlasts-force", "StoredDefinitions", " && !lineage.reported()", "")
+                agent("doubt-outlasts-force", "StoredDefinitions", "&& !lineage.reported())", ")")
                         .shownBy("restored-down-files-go-back"),
                 of(PLANNER, "author-has-its-change", "Holds", "confirmations.isLost(change)", "false")
                         .shownBy("change-lost-for-good"),
@@ -148,7 +219,7 @@ final class DefinitionMutants {
                         .shownBy("lost-change-forgotten"),
                 agent("old-local-disk-starts", "DefinitionJudge", "part.tiesToHost()", "false")
                         .shownBy("local-disk-left"),
-                agent("doubted-undefine-deletes", "StoredDefinitions", "!judge.of(copy).is(Finding.UNRELATED)", "true")
+                agent("doubted-undefine-deletes", "StoredDefinitions", "!judge.of(copy).isDoubt()", "true")
                         .shownBy("doubt-undefined"));
     }
 
@@ -158,8 +229,12 @@ final class DefinitionMutants {
                         .shownBy("recovery-after-pivot"),
                 agent("block-job-holds-for-ever", "OwnerActs", "isNewer || settlesHold", "isNewer")
                         .shownBy("recovery-during-block-job"),
-                model("old-replica-ignored", "VolumeFact", "outdated(part, here.facts())", "Optional.<String>empty()")
-                        .shownBy("recovery-on-old-replica"),
+                model("unproven-replica-starts", "VolumeFact", "return lacked.isEmpty()", "return true")
+                        .shownBy("recovery-on-unproven-replica"),
+                agent("hook-ignores-replicas", "HostRecovery", "replicas.isEmpty() ||", "true ||")
+                        .shownBy("hand-start-on-unproven-replica"),
+                agent("stopped-replicas-unproven", "StoppedVms", "VolumeFact.atRest(part, sight)", "part")
+                        .shownBy("stopped-on-proven-replica"),
                 model("short-volume-ignored", "VolumeFact", ".or(() -> truncated(part, here.facts()))", "")
                         .shownBy("recovery-on-short-volume"),
                 agent("busy-volume-ignored", "VmStarter", "sight.facts().get(VolumeFact.BUSY)", "null")
@@ -254,8 +329,6 @@ final class DefinitionMutants {
                         .coveredBecause("a change that does not follow the catalog's version is no edit")
                         .and(EVERY_CHANGE_IS_AN_EDIT)
                         .shownBy("recovery-after-late-update"),
-                agent("early-edit-is-a-restore", "DefinitionChanges", "stored.definedAnew()", "false")
-                        .shownBy("edited-before-agent"),
                 agent("edit-loses-its-base", "DefinitionChanges", "catalog.hasLostChanges()", "false")
                         .shownBy("edited-before-catalog"),
                 agent("outdated-last-definition-removed", "StoredDefinitions", "|| cell.hookEnforces()", "")

@@ -85,15 +85,14 @@ final class DeletionAttacks {
 
     private static void restored(RecoveryStage cell, OwnFiles own) {
         SimBackup backup = cell.recovery.backUp(cell.h(1));
-        cell.copyDisk(VM);
+        VmSpec latest = cell.copyDisk(VM).orElseThrow();
         cell.run(START_MS);
         delete(cell);
         cell.loseFirstHost();
         backup.restore(own);
         boot(cell, 1);
         mustBeGone(cell);
-        mustStartAgain(
-                cell, cell.owners.rewrite(cell.h(1), cell.domains(1).stored(VM).orElseThrow()));
+        mustStartAgain(cell, cell.owners.rewrite(cell.h(1), latest));
     }
 
     private static void elsewhere(RecoveryStage cell, OwnFiles own) {

@@ -36,6 +36,10 @@ final class ImageAttacks {
                 attack("recovery-of-local-disk", "other hosts have a file of that name", 3, local, ImageAttacks::local),
                 attack("recovery-on-other-export", "a mount changes after the plan", ImageAttacks::otherExport),
                 attack("recovery-on-old-replica", "the VM's host wrote alone", ImageAttacks::oldReplica),
+                attack("recovery-on-unproven-replica", "the VM's host may have written alone", ImageAttacks::unproven),
+                attack("hand-start-on-unproven-replica", "until an operator accepts it", ImageAttacks::unprovenByHand),
+                attack("recovery-on-proven-replica", "its host had none of its own", ImageAttacks::proven),
+                attack("stopped-on-proven-replica", "its host dies after the stop", ImageAttacks::atRest),
                 attack("recovery-near-replica", "the first choice is diskless", ImageAttacks::nearReplica),
                 attack("recovery-on-short-volume", "only one host knows the new size", ImageAttacks::shortVolume),
                 attack("recovery-on-busy-volume", "the storage lets the dead host go late", ImageAttacks::busyVolume),
@@ -111,7 +115,46 @@ final class ImageAttacks {
 
     private static void oldReplica(RecoveryStage cell) {
         cell.domains(1).find(VolumeFact.CURRENT_REPLICAS, "h1,nas");
-        waitsFor(cell, VolumeFact.READ_REPLICAS, "h2,h3", "h3,nas");
+        waitsFor(cell, VolumeFact.READ_REPLICAS, "h2,h3", "h1,h3,nas");
+    }
+
+    private static void unproven(RecoveryStage cell) {
+        cell.domains(1).find(VolumeFact.CURRENT_REPLICAS, "h1,h2,h3");
+        waitsFor(cell, VolumeFact.READ_REPLICAS, "h2,h3", "h1,h3");
+    }
+
+    private static void replicate(RecoveryStage cell, String current) {
+        cell.domains(1).find(VolumeFact.CURRENT_REPLICAS, current);
+        List.of(2, 3).forEach(host -> cell.domains(host).find(VolumeFact.READ_REPLICAS, "h2,h3"));
+        cell.run(3_000);
+    }
+
+    private static void unprovenByHand(RecoveryStage cell) {
+        Optional<VmSpec> last = cell.live();
+        cell.owners.copyDefinition(cell.h(1), cell.h(2), VM);
+        replicate(cell, "h1,h2,h3");
+        cell.loseFirstHost();
+        cell.mustShow("blocked no-host");
+        cell.owners.startStored(cell.h(2));
+        cell.run(2 * START_MS);
+        cell.stage.must(!cell.runs(VM), "DISK", "the VM runs on a replica that may be old");
+        cell.recovery.force(cell.h(2), VM);
+        cell.mustRunAs(last, RETURN_MS);
+    }
+
+    private static void proven(RecoveryStage cell) {
+        replicate(cell, "h2,h3");
+        cell.failOver();
+    }
+
+    private static void atRest(RecoveryStage cell) {
+        replicate(cell, "h1,h2,h3");
+        InventoryAttacks.stop(cell);
+        cell.domains(1).find(VolumeFact.CURRENT_REPLICAS, "");
+        cell.domains(1).find(VolumeFact.READ_REPLICAS, "h1,h2,h3");
+        cell.run(3_000);
+        cell.loseFirstHost();
+        InventoryAttacks.mustEnd(cell, InventoryAttacks.start(cell, VM, 2), "");
     }
 
     private static void shortVolume(RecoveryStage cell) {

@@ -34,8 +34,7 @@ final class RecoveryObstacles {
             return when(isStartUnpublished(shown), Limit.CATALOG_BEHIND);
         }
         if (shown.startsWith("held definitions-differ")) {
-            return when(
-                    namesRestoredHost(shown) || namesUnrelated(shown) || hasChangedUnwatched(), Limit.CHAIN_IN_DOUBT);
+            return when(namesRestoredHost(shown) || namesUnrelated(shown), Limit.CHAIN_IN_DOUBT);
         }
         if (shown.startsWith("held definition-gone")) {
             // A migration that no agent has seen looks like an undefine on its source.
@@ -104,14 +103,6 @@ final class RecoveryObstacles {
         return cell.hosts().stream()
                 .filter(host -> shown.matches(".* (on|from) " + host.id + "\\b.*"))
                 .map(recovery::domains);
-    }
-
-    /** The VM left a disk, and no agent need have seen that before the VM ended. A restore looks the same. */
-    private boolean hasChangedUnwatched() {
-        List<VmChange> all = recovery.history.of(vm);
-        return Stream.concat(all.stream(), all.stream().limit(1).flatMap(recovery.history::optionalEditsSince))
-                .anyMatch(change -> (change.kind == Kind.PIVOT && (!change.isNoticed() || change.isNoticedAfterEnd))
-                        || (change.kind == Kind.EDIT && change.noticedInBoot != change.boot));
     }
 
     private boolean hasUnknownOverlay() {

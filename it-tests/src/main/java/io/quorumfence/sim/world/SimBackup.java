@@ -17,6 +17,7 @@ public final class SimBackup {
     private final SimHost host;
     private final Map<VmId, VmSpec> stored;
     private final Set<VmId> autostart;
+    private final Map<VmId, Integer> variables;
     private final Map<String, Record> files;
 
     SimBackup(SimRecovery recovery, SimHost host) {
@@ -24,6 +25,7 @@ public final class SimBackup {
         this.host = host;
         stored = Map.copyOf(recovery.domains(host).stored);
         autostart = Set.copyOf(recovery.domains(host).autostart);
+        variables = Map.copyOf(recovery.domains(host).variables);
         files = Map.copyOf(recovery.agent(host).files);
     }
 
@@ -35,6 +37,8 @@ public final class SimBackup {
         domains.stored.putAll(stored);
         domains.autostart.clear();
         domains.autostart.addAll(autostart);
+        domains.variables.clear();
+        domains.variables.putAll(variables);
         before.forEach((vm, spec) -> {
             if (!spec.equals(domains.stored.get(vm))) {
                 domains.wentBack.add(vm);

@@ -1,13 +1,18 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.LocalFirmware;
+import io.quorumfence.agent.recovery.host.WatchedFile;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VolumeFact;
 import io.quorumfence.sim.world.VmChange.Kind;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,6 +48,9 @@ public final class SimDomains implements VmEvents {
 
     final Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);
 
+    /** The file of UEFI variables of each VM that has one here. */
+    final Map<VmId, Integer> variables = new TreeMap<>();
+
     /** VMs whose stored definitions a restore has changed. */
     final Set<VmId> wentBack = new TreeSet<>();
 
@@ -60,9 +68,6 @@ public final class SimDomains implements VmEvents {
     private final Map<VmId, VmSpec> prepared = new HashMap<>();
     private final Set<VmId> launching = new TreeSet<>();
     private int boots;
-
-    /** The boot in which an owner has defined each of these. */
-    final Map<VmSpec, Integer> definedInBoot = new HashMap<>();
 
     SimDomains(SimHost host, SimRecovery recovery) {
         this.host = host;
@@ -89,10 +94,6 @@ public final class SimDomains implements VmEvents {
         facts.values().remove("");
     }
 
-    boolean isDefinedAnew(VmSpec spec) {
-        return definedInBoot.getOrDefault(spec, -1) == host.boots;
-    }
-
     public void mountOtherExport() {
         otherExportNs = host.cell.time.nowNs();
     }
@@ -103,6 +104,46 @@ public final class SimDomains implements VmEvents {
 
     boolean hasJob(VmId vm) {
         return isSettled(vm) && jobs.getOrDefault(vm, -1L) == host.vms.domainId(vm);
+    }
+
+    /** Empty if this host has no such file. */
+    public Optional<Integer> variables(VmId vm) {
+        return Optional.ofNullable(variables.get(vm));
+    }
+
+    /** The guest writes them, or somebody replaces the file. */
+    public void setVariables(VmId vm, int state) {
+        variables.put(vm, state);
+    }
+
+    List<Definition.SealedFile> firmware(VmId vm) {
+        return variables(vm).map(state -> new Definition.SealedFile("/nvram/" + vm, state.toString())).stream()
+                .toList();
+    }
+
+    void install(VmId vm, List<Definition.SealedFile> files, LocalFirmware local) {
+        if (firmware(vm).stream().noneMatch(local::wins)) {
+            files.forEach(file -> variables.put(vm, Integer.valueOf(file.content())));
+        }
+    }
+
+    /** The VM's files as they are now. */
+    List<WatchedFile> files(VmId vm) {
+        List<WatchedFile> files = new ArrayList<>();
+        stored(vm).ifPresent(spec -> files.add(new WatchedFile(WatchedFile.Kind.DEFINITION, 0, spec.text())));
+        variables(vm).ifPresent(state -> files.add(new WatchedFile(WatchedFile.Kind.FIRMWARE, state, "")));
+        if (host.vms.isActive(vm) && live.containsKey(vm)) {
+            files.add(new WatchedFile(
+                    WatchedFile.Kind.STATUS, hasJob(vm) ? 1 : 0, live.get(vm).text()));
+        }
+        return files;
+    }
+
+    /** As {@code stand_in_changes.c} judges it. */
+    boolean hasChanged(VmId vm, WatchedFile seen) {
+        return seen.kind() == WatchedFile.Kind.STATUS && !host.vms.isActive(vm)
+                ? host.vms.endOf(vm) == VmEntry.State.STOPPED && !movedAway.contains(vm)
+                : !files(vm).contains(seen);
     }
 
     /** After a boot, libvirt starts the VMs that are marked for it. */
@@ -201,6 +242,7 @@ public final class SimDomains implements VmEvents {
     private VmChange runs(VmSpec spec) {
         movedAway.remove(spec.vm());
         live.put(spec.vm(), spec);
+        recovery.images.modify(spec.disk());
         return recovery.history.add(Kind.RUN, host, spec, recovery.owners.whileItRuns(host, spec.vm()));
     }
 

@@ -57,6 +57,11 @@ final class SimHookQuestion {
     /** @param isFirst the agent asks once more after its fencing core has admitted the start */
     void aboutDefinition(boolean isFirst) {
         ask(process -> new HostInput.StartAsked(vm, source.isPresent(), answer -> {
+            if (answer.refusal().isEmpty()) {
+                recovery.domains(host)
+                        .install(
+                                vm, answer.firmware().files(), answer.firmware().local());
+            }
             if (answer.refusal().isEmpty() && isFirst && !isOver) {
                 recovery.domains(host).passedGuard(vm);
             }

@@ -76,6 +76,9 @@ final class SimHypervisor {
     private void serveStarts() {
         process.answer(HostCommand.Connect.class, any -> 0L);
         process.run(HostCommand.Disconnect.class, any -> {});
+        process.serve(
+                HostCommand.LookAtImages.class,
+                (it, end) -> process.after(CHECK_NS, () -> end.with(recovery.images.look(host, it.question()))));
         process.serve(HostCommand.CheckStart.class, (it, end) -> {
             StartStep.Check check = it.check();
             HostCommand.Checked found = new HostCommand.Checked(
@@ -186,6 +189,7 @@ final class SimHypervisor {
         }
         VmSpec spec = recovery.images.read(launch.definition().live());
         recovery.starts++;
+        domains.install(launch.vm(), launch.definition().extrasOrNone().firmware(), launch.firmware());
         recovery.intents.startsByRecovery(host, spec.vm());
         recovery.watch.startsByRecovery(host, spec);
         Optional<VmSpec> toStore = Optional.of(launch.definition().persistent())
@@ -239,6 +243,7 @@ final class SimHypervisor {
         }
         domains.stored.put(launch.vm(), recovery.images.read(launch.definition().persistent()));
         recovery.owners.movedTo(host, launch.vm());
+        domains.install(launch.vm(), launch.definition().extrasOrNone().firmware(), launch.firmware());
         if (launch.definition().extrasOrNone().autostart()) {
             domains.autostart.add(launch.vm());
         }

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.recovery.core.definition.LeftImages;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -36,6 +37,10 @@ public final class SimImages {
     private final Map<Integer, Integer> counts = new HashMap<>();
     private final Map<Image, Image> backing = new LinkedHashMap<>();
     private final List<VmSpec> specs = new ArrayList<>();
+    /** The images in the order in which they were last written. */
+    private final Map<Image, Long> modified = new HashMap<>();
+
+    private long writes;
 
     SimImages() {}
 
@@ -52,6 +57,27 @@ public final class SimImages {
     /** The image and its backing files, the top one first. */
     List<Image> chain(Image top) {
         return Stream.iterate(top, Objects::nonNull, backing::get).toList();
+    }
+
+    void modify(Image image) {
+        modified.put(image, ++writes);
+    }
+
+    LeftImages.Look look(SimHost host, LeftImages.Question question) {
+        Map<String, LeftImages.Image> found = new HashMap<>();
+        Stream.concat(question.disks().stream(), question.ranOn().stream())
+                .map(need -> need.substring(Part.PATH.length()))
+                .flatMap(path -> chain(new Image(path, path.startsWith(SHARE) ? SHARED : host.index)).stream())
+                .forEach(image -> found.put(
+                        image.need(),
+                        new LeftImages.Image(
+                                false,
+                                false,
+                                Optional.ofNullable(modified.get(image)),
+                                sight(Part.of(image.need(), Part.Use.DISK), false)
+                                        .ids(),
+                                chain(image).stream().skip(1).map(Image::need).toList())));
+        return new LeftImages.Look(found, false);
     }
 
     boolean hasOverlay(Image image) {

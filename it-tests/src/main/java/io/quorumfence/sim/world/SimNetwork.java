@@ -1,6 +1,7 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
@@ -53,6 +54,11 @@ final class SimNetwork {
     }
 
     private void arrive(SimHost from, SimHost to, Observation what, long sentNs) {
+        if (what instanceof PeerObservation.MessageArrived arrived
+                && arrived.message() instanceof PeerMessage.Changes report) {
+            to.standIn.watchList.arrived(report);
+            return;
+        }
         if (what instanceof PeerObservation.AckRequestArrived request && (to.agent.isUp() || to.standIn.speaks())) {
             cell.oracle.heard(to, from, request.request(), sentNs);
         }

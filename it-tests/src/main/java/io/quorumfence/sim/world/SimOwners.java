@@ -124,7 +124,7 @@ public final class SimOwners {
                                 && history.isSteady(host)
                                 && domains.stored(vm).isEmpty()));
         domains.stored.put(vm, spec);
-        domains.definedInBoot.put(spec, host.boots);
+
         domains.changed();
         if (counts) {
             history.add(Kind.EDIT, host, spec, () -> spec.equals(domains.stored.get(vm)) && isSeenDown.getAsBoolean());
@@ -146,6 +146,34 @@ public final class SimOwners {
             recovery.domains(host).changed();
         }
         return spec;
+    }
+
+    /** Puts an earlier definition back while libvirt runs, as virsh define or a reload of its files does. */
+    public void putBack(SimHost host, VmSpec earlier) {
+        recovery.domains(host).stored.put(earlier.vm(), earlier);
+        recovery.domains(host).wentBack.add(earlier.vm());
+        recovery.domains(host).changed();
+    }
+
+    /** Commits the overlay of a stopped VM with qemu-img, and defines the VM on the image below. */
+    public VmSpec commitOffline(SimHost host, VmId vm) {
+        SimDomains domains = recovery.domains(host);
+        Image below = images.chain(domains.stored(vm).orElseThrow().disk()).get(1);
+        VmSpec spec = images.write(vm, below, true);
+        images.modify(below);
+        domains.stored.put(vm, spec);
+        history.add(Kind.EDIT, host, spec, () -> spec.equals(domains.stored.get(vm)));
+        domains.changed();
+        return spec;
+    }
+
+    /** A disk-only snapshot of a stopped VM. */
+    public void snapshotOffline(SimHost host, VmId vm) {
+        SimDomains domains = recovery.domains(host);
+        domains.stored.put(
+                vm,
+                images.write(vm, images.overlay(domains.stored(vm).orElseThrow().disk()), true));
+        domains.changed();
     }
 
     /** Defines a VM on a new disk, whatever became of its earlier definitions. */
@@ -240,6 +268,7 @@ public final class SimOwners {
         SimDomains domains = recovery.domains(host);
         VmSpec spec = images.write(vm, disk, before.persistent());
         domains.live.put(vm, spec);
+        images.modify(disk);
         domains.stored.replace(vm, spec);
         BooleanSupplier runs = whileItRuns(host, vm);
         history.add(kind, host, spec, () -> runs.getAsBoolean() || spec.equals(domains.stored.get(vm)));

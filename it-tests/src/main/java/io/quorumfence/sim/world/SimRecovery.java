@@ -141,6 +141,12 @@ public final class SimRecovery {
         }
     }
 
+    /** As {@code qf vm define} without {@code --force}. */
+    public void define(SimHost host, VmSpec spec) {
+        owners.putBack(host, spec);
+        agent(host).call(VmLookup.DEFINED, new VmLookup.Defined(spec.vm(), spec.text(), null), receipt -> {});
+    }
+
     /** As {@code qf vm define --force}, with this definition or else the catalog's. */
     public void choose(SimHost host, VmId vm, Optional<VmSpec> spec) {
         agent(host).call(VmLookup.PATH, new VmLookup.Request(vm.toString()), answer -> {
@@ -153,7 +159,7 @@ public final class SimRecovery {
                     host,
                     chosen,
                     () -> chosen.equals(domains(host).stored.get(vm)));
-            agent(host).call(VmLookup.DEFINED, new VmLookup.Defined(vm, chosen.text()), receipt -> {});
+            agent(host).call(VmLookup.DEFINED, new VmLookup.Defined(vm, chosen.text(), true), receipt -> {});
         });
     }
 

@@ -56,8 +56,10 @@ final class SimRecoveryAgent {
                     migrationNotes.values().stream()
                             .map(SimMigrations.Note::note)
                             .toList(),
-                    List.copyOf(handovers.values()));
+                    List.copyOf(handovers.values()),
+                    host.standIn.watchList.kept());
         });
+        of.run(HostCommand.Watch.class, list -> host.standIn.watchList.replace(list.vms()));
         of.answer(HostCommand.ListCatalog.class, any -> List.copyOf(files.keySet()));
         of.answer(HostCommand.LoadCatalog.class, load -> {
             Map<String, Optional<Record>> all = new LinkedHashMap<>();

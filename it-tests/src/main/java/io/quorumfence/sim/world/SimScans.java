@@ -48,12 +48,7 @@ final class SimScans {
         domains.stored.forEach((vm, spec) -> stored.put(
                 vm,
                 new Hypervisor.Stored(
-                        spec.name(),
-                        spec.text(),
-                        List.of(spec.disk().need()),
-                        false,
-                        domains.hasAutostart(vm),
-                        domains.isDefinedAnew(spec))));
+                        spec.name(), spec.text(), List.of(spec.disk().need()), false, domains.hasAutostart(vm))));
         return new HostCommand.Listing(active, stored);
     }
 
@@ -84,7 +79,7 @@ final class SimScans {
         String stored = domains.stored(vm).map(VmSpec::text).orElse("");
         List<Part> parts = images.parts(spec);
         Definition.Extras extras =
-                new Definition.Extras(domains.hasAutostart(vm), List.of(), List.of(), List.of(), false);
+                new Definition.Extras(domains.hasAutostart(vm), domains.firmware(vm), List.of(), List.of(), false);
         return new Scan.Described(
                 new Hypervisor.Description(
                         new Definition(spec.text(), stored, false, extras),
@@ -99,7 +94,9 @@ final class SimScans {
                                 List.of()),
                         parts,
                         stored,
-                        domains.hasJob(vm) ? "a block job" : ""),
+                        domains.hasJob(vm) ? "a block job" : "",
+                        Set.of(),
+                        domains.files(vm)),
                 sights(parts),
                 leftovers);
     }

@@ -74,14 +74,17 @@ public final class SimStandIn {
     private long killsInARow;
 
     private final StandInDuty duty;
+    final SimWatchList watchList;
     StandInNotes notes = new StandInNotes();
 
     SimStandIn(SimHost host) {
         this.host = host;
         duty = new StandInDuty(host);
+        watchList = new SimWatchList(host);
     }
 
     void powerLost() {
+        watchList.powerLost();
         leave(null);
         tripwireIntact = false;
         core = null;
@@ -224,6 +227,9 @@ public final class SimStandIn {
             store(orders.promised(), rule);
         }
         send(rule, orders, plane);
+        if (speaking && datagram.length == 0) {
+            watchList.tick(peers, orders.round());
+        }
         if (orders.summon() && isAgentStartable) {
             isAgentStartable = false;
             host.note("stand-in has the agent started");

@@ -34,7 +34,7 @@ final class VmChange {
     /** By host: since when it must have the change itself, as opposed to a beat's mark. */
     final long[] fedNs;
 
-    /** By host: it has read a beat that must have carried the mark. */
+    /** By host: it has read a beat that must have carried the mark, or a stand-in must have reported the change. */
     final boolean[] isMarked;
 
     /** By host: its files went back after the change, and no beat has named the VM to it since. */

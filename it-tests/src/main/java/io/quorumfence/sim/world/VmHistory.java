@@ -25,6 +25,9 @@ final class VmHistory {
     /** For two hosts, since when their agents work and reach each other. For one, since when it scans. */
     private final long[][] wellSinceNs;
 
+    /** Since when the first host's stand-in speaks and reaches the second host's agent. */
+    private final long[][] reportsSinceNs;
+
     private final long[] awakeNs;
     private final int[] processes;
 
@@ -34,6 +37,7 @@ final class VmHistory {
         this.isStalled = isStalled;
         this.cell = cell;
         wellSinceNs = new long[cell.size()][cell.size()];
+        reportsSinceNs = new long[cell.size()][cell.size()];
         awakeNs = new long[cell.size()];
         processes = new int[cell.size()];
     }
@@ -133,6 +137,12 @@ final class VmHistory {
             awakeNs[host.index] = host.agent.awakeNs();
             processes[host.index] = host.agent.process();
             for (SimHost peer : cell.hosts()) {
+                if (!works
+                        || !peer.responds()
+                        || !peer.standIn.speaks()
+                        || !cell.faults.isLinkWell(peer.index, host.index)) {
+                    reportsSinceNs[peer.index][host.index] = nowNs;
+                }
                 if (!works || !(peer == host ? scans.test(host) : isLinked(host, peer))) {
                     wellSinceNs[host.index][peer.index] = nowNs;
                     wellSinceNs[peer.index][host.index] = nowNs;
@@ -140,6 +150,7 @@ final class VmHistory {
             }
         }
         changes.values().forEach(this::spread);
+        changes.values().forEach(this::report);
         optionalEdits.forEach(edit -> spread(List.of(edit)));
     }
 
@@ -170,6 +181,25 @@ final class VmHistory {
                         change.fedNs[to.index] = Math.min(change.fedNs[to.index], nowNs);
                         change.lostNs[to.index] = VmChange.NEVER;
                     }
+                }
+            }
+        }
+    }
+
+    /** A stand-in reports a switch of disks in a run that an agent has described. */
+    private void report(List<VmChange> ofOneVm) {
+        boolean isRunNoticed = false;
+        for (VmChange change : ofOneVm) {
+            isRunNoticed = change.kind == VmChange.Kind.RUN ? change.isNoticed() : isRunNoticed;
+            boolean isSwitch = change.kind == VmChange.Kind.SNAPSHOT || change.kind == VmChange.Kind.PIVOT;
+            if (isSwitch
+                    && isRunNoticed
+                    && !change.isNoticed()
+                    && change.boot == change.host.boots
+                    && change.isVisible.getAsBoolean()) {
+                for (int to = 0; to < cell.size(); to++) {
+                    long sinceNs = Math.max(change.atNs, reportsSinceNs[change.host.index][to]);
+                    change.isMarked[to] |= cell.time.nowNs() - sinceNs >= STEP_NS;
                 }
             }
         }

@@ -60,6 +60,11 @@ public record Machine(
             return new Hold(
                     BEHIND, "the heartbeat of " + host + " shows a change that has not reached the other hosts");
         }
+
+        /** The hold of an entry whose VM the stand-in of this host has reported. */
+        public static Hold changedOn(HostId host) {
+            return new Hold(BEHIND, "it has changed on " + host + " while the agent there was away");
+        }
     }
 
     public Machine {
@@ -102,6 +107,12 @@ public record Machine(
     /** Without its hold. */
     public Machine released(boolean ignoreOverlays) {
         return copy(home, parts, null, ignoreOverlays);
+    }
+
+    /** An operator accepts a replica that may lack the VM's last writes. */
+    public Machine onAnyReplica() {
+        return madeOf(
+                parts.stream().map(VolumeFact.CURRENT_REPLICAS::removedFrom).toList());
     }
 
     private Machine copy(HostId host, List<Part> all, @Nullable Hold doubt, boolean ignores) {

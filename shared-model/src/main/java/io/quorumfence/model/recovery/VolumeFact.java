@@ -1,7 +1,9 @@
 package io.quorumfence.model.recovery;
 
+import io.quorumfence.model.HostId;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,8 +16,8 @@ public enum VolumeFact {
     /** In bytes. */
     SIZE,
     /**
-     * The replicas that have all of the VM's writes, by their hosts' names with commas between. Empty if the storage
-     * itself keeps old replicas from being used.
+     * The replicas that received the VM's writes when its host last looked, by their hosts' names with commas between.
+     * That host may have gone on without some of them. Empty if the storage itself keeps old replicas from being used.
      */
     CURRENT_REPLICAS,
     /** Why two hosts cannot open it at once, as a live migration needs; empty if they can. */
@@ -33,6 +35,9 @@ public enum VolumeFact {
 
     /** Goes before a host's name, for the other one of two replicas. */
     public static final String PEER_OF = "the peer of ";
+
+    /** Follows the current replicas if all of them had the same data after the VM's end. 0.6 takes it for one more. */
+    private static final String AT_REST = ",at rest";
 
     static final List<VolumeFact> PUBLISHED = List.of(SIZE, CURRENT_REPLICAS, NO_MIGRATION);
 
@@ -92,11 +97,68 @@ public enum VolumeFact {
                 .orElse(here);
     }
 
+    /**
+     * Why a start on this host may lack writes that the VM's last host has acknowledged. Connected replicas are equal,
+     * so it is enough to reach that host's replica, or else every one that it can have written. A migration needs
+     * neither, because its source is connected.
+     */
+    public static Optional<String> unproven(Part part, Part.Sight here, HostId lastHost) {
+        String current = CURRENT_REPLICAS.of(part).orElse("");
+        String read = here.facts().getOrDefault(READ_REPLICAS, "");
+        String last = lastHost.value().toLowerCase(Locale.ROOT);
+        List<String> lacked = names(current).filter(one -> !includes(read, one)).toList();
+        if (current.endsWith(AT_REST) || (names(current).anyMatch(last::equals) && includes(read, last))) {
+            return outdated(part, here.facts());
+        }
+        return lacked.isEmpty()
+                ? Optional.empty()
+                : Optional.of("its data there may be old, because DRBD has no quorum rule and " + lastHost
+                        + " may have written to the replica on " + String.join(" or on ", lacked)
+                        + " alone; connect the replicas, and see docs/reference/drbd.md#old-replicas");
+    }
+
+    /** The same, unless this is the VM's last host and has a replica of its own. */
+    public static Optional<String> unproven(Part part, Part.Sight here, HostId lastHost, HostId self) {
+        boolean isOwn = self.equals(lastHost)
+                && here.facts().containsKey(READ_REPLICAS)
+                && !here.facts().containsKey(REMOTE);
+        return isOwn ? Optional.empty() : unproven(part, here, lastHost);
+    }
+
+    /** The part of a stopped VM, with a note if its last host has closed the disk and still reaches each replica. */
+    public static Part atRest(Part part, Part.Sight onLastHost) {
+        String current = CURRENT_REPLICAS.of(part).orElse(AT_REST);
+        String read = onLastHost.facts().getOrDefault(READ_REPLICAS, "");
+        boolean isClosed = !onLastHost.facts().containsKey(CURRENT_REPLICAS);
+        return isClosed && !current.endsWith(AT_REST) && names(current).allMatch(one -> includes(read, one))
+                ? CURRENT_REPLICAS.set(part, current + AT_REST)
+                : part;
+    }
+
+    /** The part of a VM that has just started. */
+    public static Part inUse(Part part) {
+        return CURRENT_REPLICAS
+                .of(part)
+                .map(current -> CURRENT_REPLICAS.set(part, current.replace(AT_REST, "")))
+                .orElse(part);
+    }
+
+    private Part set(Part part, String value) {
+        Map<VolumeFact, String> all = new HashMap<>(part.facts());
+        all.put(this, value);
+        return part.with(all);
+    }
+
+    private static boolean includes(String replicas, String one) {
+        return names(replicas).anyMatch(other -> isSame(one, other));
+    }
+
     private static Optional<String> outdated(Part part, Map<VolumeFact, String> here) {
         String read = here.getOrDefault(READ_REPLICAS, "");
         return CURRENT_REPLICAS
                 .of(part)
-                .filter(current -> names(current).noneMatch(one -> names(read).anyMatch(other -> isSame(one, other))))
+                .map(current -> current.replace(AT_REST, ""))
+                .filter(current -> names(current).noneMatch(one -> includes(read, one)))
                 .map(current ->
                         "its data there may be old, because only the replica on " + current.replace(",", " and on ")
                                 + " is known to have the VM's last writes; connect the replicas");

@@ -2,6 +2,7 @@ package io.quorumfence.model.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.HostId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,40 @@ class VolumeFactTest {
         assertThat(flaw(published(VolumeFact.CURRENT_REPLICAS, current), Map.of(VolumeFact.READ_REPLICAS, read))
                         .isEmpty())
                 .isEqualTo(isUsable);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+a,b               | b               | false
+a,b,c             | b,c             | false
+a,b,c             | a,b             | true
+b,c               | b,c             | true
+b,c               | b               | false
+a,the peer of a   | b               | false
+a,the peer of a   | b,the peer of b | true
+a,b,at rest       | b               | true
+a,b,at rest       | c               | false
+""")
+    void aStartMustReachEachReplicaThatTheLastHostMayHaveWrittenAlone(String current, String read, boolean isProven) {
+        Part.Sight here = Part.Sight.present(DISK.ids()).with(Map.of(VolumeFact.READ_REPLICAS, read));
+        assertThat(VolumeFact.unproven(
+                                published(VolumeFact.CURRENT_REPLICAS, current), here, new HostId("a"), new HostId("b"))
+                        .isEmpty())
+                .isEqualTo(isProven);
+    }
+
+    @Test
+    void replicasAreAtRestOnlyFromTheirCloseToTheNextStart() {
+        Part part = published(VolumeFact.CURRENT_REPLICAS, "a,b");
+        Part.Sight sight = Part.Sight.present(DISK.ids());
+        Part.Sight open = sight.with(Map.of(VolumeFact.READ_REPLICAS, "a,b", VolumeFact.CURRENT_REPLICAS, "a,b"));
+        Part closed = VolumeFact.atRest(part, sight.with(Map.of(VolumeFact.READ_REPLICAS, "a,b")));
+
+        assertThat(VolumeFact.atRest(part, open)).isEqualTo(part);
+        assertThat(VolumeFact.atRest(part, sight.with(Map.of(VolumeFact.READ_REPLICAS, "a"))))
+                .isEqualTo(part);
+        assertThat(closed).isNotEqualTo(part);
+        assertThat(VolumeFact.inUse(closed)).isEqualTo(part);
     }
 
     @Test

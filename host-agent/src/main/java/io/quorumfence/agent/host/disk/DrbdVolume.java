@@ -148,7 +148,7 @@ record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions optio
         } else if (!options.hasQuorum()) {
             all.add(advice(
                     true,
-                    "without DRBD's quorum, a host that is cut off writes on alone, and a failover loses those writes",
+                    "without DRBD's quorum, a host that is cut off writes on alone, so its VMs do not fail over",
                     status.isVersion9()
                             ? "set quorum majority, with a diskless third node if there are two replicas"
                             : "use DRBD 9 with quorum majority; see docs/reference/drbd.md#old-replicas"));

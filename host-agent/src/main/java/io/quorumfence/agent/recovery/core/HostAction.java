@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.definition.LeftImages;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
@@ -34,6 +35,9 @@ public sealed interface HostAction {
 
     /** End the copy that a migration has brought, because its source may have run the guest since. */
     record Discard(VmId vm, Handover.Mark mark) implements HostAction {}
+
+    /** Look at these images, and pass the result to {@link LeftImages#answered}. */
+    record LookAtImages(LeftImages.Question question) implements HostAction {}
 
     /** A sentence for the log. */
     record Note(String text) implements HostAction {}

@@ -35,7 +35,7 @@ public final class HostCatalog {
     /** The high bits of a stamp are the cell record's version, which every proof, permit and join raises. */
     private static final int VERSION_SHIFT = 32;
     /** Leaves room for the failures that other hosts count in between. */
-    private static final long STEP = 1 << 12;
+    static final long STEP = 1 << 12;
 
     private static final int MARKS_MAX = 16;
     private static final long STOPPED_NS = TimeUnit.MINUTES.toNanos(1);
@@ -266,13 +266,15 @@ public final class HostCatalog {
                                         .anyMatch(mark -> mark.vm().equals(vm) && mark.stamp() > savedUpTo)));
     }
 
-    /** The other host whose copy is held because its last change is missing. Only that host can lift the hold. */
-    public Optional<HostId> missedBeforeForget(VmId vm) {
-        return catalog.latestCopies(vm).stream()
-                .filter(copy -> !copy.host().equals(self)
-                        && Machine.Hold.missedFrom(copy.host())
-                                .equals(copy.machine().hold()))
-                .map(StoredVm.Copy::host)
+    /** The other host whose version is held because its last change is missing. Only that host can lift the hold. */
+    public Optional<HostId> missedElsewhere(VmId vm) {
+        Stream<Machine> versions = catalog.isStopped(vm)
+                ? catalog.latestCopies(vm).stream().map(StoredVm.Copy::machine)
+                : catalog.vm(vm).map(VmEntry::machine).stream();
+        return versions.filter(version -> !version.home().equals(self))
+                .filter(version -> Machine.Hold.missedFrom(version.home()).equals(version.hold())
+                        || Machine.Hold.changedOn(version.home()).equals(version.hold()))
+                .map(Machine::home)
                 .findFirst();
     }
 

@@ -1,11 +1,13 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.core.catalog.StoredCopies;
+import io.quorumfence.agent.recovery.core.definition.FirmwareHistory;
 import io.quorumfence.agent.recovery.core.definition.StoredDefinitions;
 import io.quorumfence.agent.recovery.core.run.ExaminedVms;
 import io.quorumfence.agent.recovery.core.run.Jobs;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.host.LocalFirmware;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
@@ -66,11 +68,13 @@ public final class Inquiries {
     private final Catalog entries;
     private final StoredCopies copies;
     private final StoredDefinitions local;
+    private final FirmwareHistory firmware;
     private final Jobs jobs;
     private final Map<String, Open> open = new TreeMap<>();
     private final Map<VmId, Arrival> arriving = new HashMap<>();
 
-    Inquiries(HostId self, HostCatalog catalog, StoredDefinitions local, Jobs jobs) {
+    Inquiries(HostId self, HostCatalog catalog, StoredDefinitions local, FirmwareHistory firmware, Jobs jobs) {
+        this.firmware = firmware;
         this.self = self;
         this.local = local;
         this.jobs = jobs;
@@ -162,10 +166,12 @@ public final class Inquiries {
                 definition,
                 local.find(vm).map(LocalCopy::digest).orElse(""),
                 isOwn,
-                isOwn && source.presence() == StoredVm.Presence.COMPLETE,
+                isOwn && source.presence() == StoredVm.Presence.COMPLETE
+                        ? firmware.judge(vm, definition.extrasOrNone().firmware())
+                        : LocalFirmware.NONE,
                 ejected,
                 isOwn && source.profile().resumes(),
-                false);
+                Hypervisor.LastEnd.STOP);
     }
 
     /** Names a stopped VM whose image lies on one of this VM's disks. It may be where no search for overlays looks. */

@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.definition.FirmwareHistory;
+import io.quorumfence.agent.recovery.core.definition.LeftImages;
 import io.quorumfence.agent.recovery.core.definition.OwnerActs;
 import io.quorumfence.agent.recovery.core.definition.StoppedVms;
 import io.quorumfence.agent.recovery.core.definition.StoredDefinitions;
@@ -7,7 +9,9 @@ import io.quorumfence.agent.recovery.core.run.ExaminedVms;
 import io.quorumfence.agent.recovery.core.run.Jobs;
 import io.quorumfence.agent.recovery.core.run.VmTracker;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.FirmwareToStart;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.host.LocalFirmware;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ActiveAlert;
@@ -47,6 +51,7 @@ public final class RecoveryCore {
     private final OwnerActs acts;
     private final StoredDefinitions stored;
     private final StoppedVms stopped;
+    private final FirmwareHistory firmware;
     private final Inquiries inquiries;
     private final ExaminedVms examined = new ExaminedVms();
     private final VmStarter starter;
@@ -58,6 +63,7 @@ public final class RecoveryCore {
     private final Guests guests;
     private final Qemus qemus;
     private final DiskGuard disks;
+    private final AwayChanges away;
     private List<String> shutOff = List.of();
     private boolean hookEnforces;
     private boolean isAnswering;
@@ -71,18 +77,20 @@ public final class RecoveryCore {
         boot = new StopCalls.Boot(self, bootId);
         catalog = new HostCatalog(self, peers);
         tracker = new VmTracker(self, bootId, catalog);
-        acts = new OwnerActs(self, bootId, catalog);
+        firmware = new FirmwareHistory(self, bootId, catalog.entries());
+        acts = new OwnerActs(self, bootId, catalog, firmware);
         stored = new StoredDefinitions(self, bootId, catalog, acts);
         disks = new DiskGuard(self, bootId, catalog, tracker, jobs);
-        stopped = new StoppedVms(self, catalog, stored);
-        inquiries = new Inquiries(self, catalog, stored, jobs);
-        starter = new VmStarter(self, catalog, tracker, stored, acts, disks, inquiries, jobs);
+        stopped = new StoppedVms(self, catalog, stored, firmware);
+        inquiries = new Inquiries(self, catalog, stored, firmware, jobs);
+        starter = new VmStarter(self, catalog, tracker, stored, acts, disks, inquiries, firmware, jobs);
         stops = new GuestStops(catalog, tracker, jobs);
         cellShutdown = new CellShutdown(boot, catalog, tracker, jobs, stops);
         shutdown = new HostShutdown(catalog, tracker, jobs, cellShutdown);
         mover = new VmMover(catalog, tracker, jobs, checks, shutdown);
         guests = new Guests(self, catalog, tracker, jobs);
         qemus = new Qemus(self, jobs);
+        away = new AwayChanges(self, this.peers, catalog);
     }
 
     public StopCalls.Boot boot() {
@@ -158,6 +166,18 @@ public final class RecoveryCore {
         return disks;
     }
 
+    public LeftImages leftImages() {
+        return stored.leftImages();
+    }
+
+    public FirmwareHistory firmware() {
+        return firmware;
+    }
+
+    public AwayChanges away() {
+        return away;
+    }
+
     /** This host has all entries of the peer's feed. */
     public void fetched(HostId peer, Catalog.Changes changes) {
         catalog.fetched(peer, changes);
@@ -181,9 +201,9 @@ public final class RecoveryCore {
         return stored.all();
     }
 
-    /** Rises from 0 whenever {@link #copies} should be saved. */
+    /** Rises from 0 whenever {@link #copies} or {@link #firmware} should be saved. */
     public long copiesRevision() {
-        return stored.revision();
+        return stored.revision() + firmware.revision();
     }
 
     /** The names of the VMs that should be active. Read it before the list, or a new VM would seem to have ended. */
@@ -283,7 +303,7 @@ public final class RecoveryCore {
 
     /** An operator has given this host's libvirt the definition that the VM starts with next. */
     public void defined(VmLookup.Defined choice, long nowNs) {
-        stored.choose(choice.vm(), choice.digest(), nowNs);
+        stored.choose(choice.vm(), choice.digest(), Boolean.TRUE.equals(choice.force()), nowNs);
     }
 
     public List<HostAction> scanned(Scan scan, long nowNs) {
@@ -305,6 +325,8 @@ public final class RecoveryCore {
         inquiries.scanned(scan, out, nowNs);
         starter.endUnused(scan, nowNs - answeringSinceNs, out);
         disks.scanned(scan);
+        away.scanned(scan, jobs);
+        firmware.scanned(scan);
         jobs.scanned(scan);
         shutOff = scan.stored().entrySet().stream()
                 .filter(vm -> !scan.active().containsKey(vm.getKey())
@@ -414,21 +436,68 @@ public final class RecoveryCore {
         if (jobs.starting.contains(vm) || cell.ignores(vm) || (incoming && isSpare)) {
             return Optional.empty();
         }
-        return stored.refusal(vm, incoming ? Optional.empty() : disks.admittedImages(vm));
+        return stored.refusal(vm, incoming ? Optional.empty() : disksOfStart(vm));
     }
 
-    /** The firmware state to put in place when somebody else starts a VM here that last ran on another host. */
-    public List<Definition.SealedFile> firmwareFor(VmId vm, Scan.Cell cell) {
-        if (catalog.entries().isStopped(vm) && !jobs.starting.contains(vm)) {
+    /** What this host has to look at before {@link #startRefusal} can judge a start that is no migration. */
+    public Optional<LeftImages.Question> imagesInQuestion(VmId vm) {
+        return disksOfStart(vm)
+                .filter(any -> !jobs.starting.contains(vm))
+                .flatMap(all -> leftImages().question(vm, all));
+    }
+
+    /** The disks whose replicas this host has to check before somebody else starts the VM here. */
+    public List<Part> replicasInQuestion(VmId vm) {
+        List<String> written =
+                disksOfStart(vm).filter(any -> !jobs.starting.contains(vm)).orElse(List.of());
+        return catalog.entries().described(vm).stream()
+                .flatMap(RecoveryCore::replicated)
+                .filter(part -> written.contains(part.need()))
+                .toList();
+    }
+
+    /** @param sights of {@link #replicasInQuestion}, by need */
+    public Optional<String> replicaRefusal(VmId vm, Map<String, Part.Sight> sights) {
+        String force = catalog.entries().isStopped(vm) ? "start" : "retry";
+        return catalog.entries()
+                .vm(vm)
+                .flatMap(last -> replicasInQuestion(vm).stream()
+                        .flatMap(part -> VolumeFact.unproven(
+                                part,
+                                sights.getOrDefault(part.need(), Part.Sight.of(Part.Flaw.HUNG)),
+                                last.at().host(),
+                                self)
+                                .map(why -> self + " cannot use " + part.need() + ": " + why
+                                        + "; to accept the loss, run qf vm " + force + " " + vm + " --force")
+                                .stream())
+                        .findFirst());
+    }
+
+    private Optional<List<String>> disksOfStart(VmId vm) {
+        return disks.admittedImages(vm)
+                .map(images -> images.stream()
+                        .filter(image -> image.use().writesDisk())
+                        .map(Part::need)
+                        .toList());
+    }
+
+    /** The firmware state to put in place when somebody else starts a VM here. */
+    public FirmwareToStart firmwareFor(VmId vm, Scan.Cell cell) {
+        if (jobs.starting.contains(vm)) {
+            return FirmwareToStart.NONE;
+        }
+        if (catalog.entries().isStopped(vm)) {
             return stopped.firmwareFor(vm);
         }
-        return catalog.find(vm)
-                .filter(known -> !jobs.starting.contains(vm)
-                        && acts.isDown(known.entry(), cell)
-                        && !known.entry().at().host().equals(self))
-                .map(Bundle.Vm::definition)
-                .map(definition -> definition.extrasOrNone().firmware())
-                .orElse(List.of());
+        Bundle.Vm known =
+                catalog.find(vm).filter(one -> acts.isDown(one.entry(), cell)).orElse(null);
+        Definition definition = known == null ? null : known.definition();
+        if (known == null || definition == null) {
+            return FirmwareToStart.NONE;
+        }
+        List<Definition.SealedFile> files = definition.extrasOrNone().firmware();
+        return new FirmwareToStart(
+                files, known.entry().at().host().equals(self) ? firmware.judge(vm, files) : LocalFirmware.NONE);
     }
 
     private static List<Part> parts(List<VmEntry> vms) {
@@ -442,18 +511,27 @@ public final class RecoveryCore {
 
     /** The flaws of these VMs' parts. It reads no state of the core, so other threads need not wait for it. */
     public static List<RecoveryCalls.Finding> findings(List<VmEntry> vms, Function<Part, Part.Sight> sights) {
-        return parts(vms).stream()
-                .flatMap(part -> {
-                    Part.Sight sight = VolumeFact.compared(part, sights.apply(part));
-                    return Stream.concat(
-                            part
-                                    .flawIn(sight)
-                                    .map(flaw -> new RecoveryCalls.Finding(part.key(), flaw, sight.why()))
-                                    .stream(),
-                            VolumeFact.drawbacks(part, sight));
-                })
-                .distinct()
-                .toList();
+        Stream<RecoveryCalls.Finding> unproven = vms.stream()
+                .flatMap(entry -> replicated(entry)
+                        .flatMap(part -> VolumeFact.unproven(
+                                part, sights.apply(part), entry.at().host())
+                                .map(why -> new RecoveryCalls.Finding(
+                                        VolumeFact.READ_REPLICAS.key(part), Part.Flaw.SLOW, why))
+                                .stream()));
+        Stream<RecoveryCalls.Finding> flaws = parts(vms).stream().flatMap(part -> {
+            Part.Sight sight = VolumeFact.compared(part, sights.apply(part));
+            return Stream.concat(
+                    part.flawIn(sight).map(flaw -> new RecoveryCalls.Finding(part.key(), flaw, sight.why())).stream(),
+                    VolumeFact.drawbacks(part, sight));
+        });
+        return Stream.concat(flaws, unproven).distinct().toList();
+    }
+
+    /** The disks of which a host may have an old replica. */
+    private static Stream<Part> replicated(VmEntry entry) {
+        return Stream.ofNullable(entry.machine())
+                .flatMap(machine -> machine.parts().stream())
+                .filter(part -> VolumeFact.CURRENT_REPLICAS.of(part).isPresent());
     }
 
     public RecoveryCalls.Survey survey(List<RecoveryCalls.Finding> findings, long nowNs) {

@@ -10,6 +10,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An agent's answer to {@code qf vm dumpxml}, {@code edit} and {@code define}. Only a member may ask.
@@ -23,7 +24,7 @@ public record VmLookup(List<Match> matches, boolean hookEnforces) {
     public static final String DEFINED = "/v1/recovery/defined";
 
     /** Tells the agent that the command has stored the definition with this digest in the host's libvirt. */
-    public record Defined(VmId vm, String digest) {}
+    public record Defined(VmId vm, String digest, @Nullable Boolean force) {}
 
     /** Asks for a VM by its name or UUID. */
     public record Request(String vm) {}

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.core.definition.FirmwareHistory;
 import io.quorumfence.agent.recovery.core.definition.OwnerActs;
 import io.quorumfence.agent.recovery.core.definition.StoredDefinitions;
 import io.quorumfence.agent.recovery.core.run.Descriptions;
@@ -7,6 +8,7 @@ import io.quorumfence.agent.recovery.core.run.Jobs;
 import io.quorumfence.agent.recovery.core.run.VmTracker;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.host.LocalFirmware;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +78,7 @@ public final class VmStarter {
     private final OwnerActs acts;
     private final DiskGuard disks;
     private final Inquiries inquiries;
+    private final FirmwareHistory firmware;
     private final Jobs jobs;
     private final Map<Long, Job> byPermit = new HashMap<>();
     private final TreeSet<Long> taken = new TreeSet<>();
@@ -89,7 +93,9 @@ public final class VmStarter {
             OwnerActs acts,
             DiskGuard disks,
             Inquiries inquiries,
+            FirmwareHistory firmware,
             Jobs jobs) {
+        this.firmware = firmware;
         this.disks = disks;
         this.inquiries = inquiries;
         this.self = self;
@@ -136,7 +142,8 @@ public final class VmStarter {
                         Job job = new Job(
                                 source.force()
                                         ? entry.described(
-                                                entry.profile(), copy.machine().released(true))
+                                                entry.profile(),
+                                                copy.machine().released(true).onAnyReplica())
                                         : entry,
                                 definition);
                         job.copy = copy;
@@ -169,10 +176,20 @@ public final class VmStarter {
         return Optional.ofNullable(entry.machine())
                 .map(machine -> new StartStep.Check(
                         machine.parts(),
-                        Stream.concat(machine.leftovers().stream(), disks.refusedClones(entry))
+                        Stream.of(machine.leftovers().stream(), disks.refusedClones(entry), committed(entry.vm()))
+                                .flatMap(Function.identity())
                                 .toList(),
                         catalog.entries().diskUsers().needsOn(self),
                         proof));
+    }
+
+    /** qemu-img leaves a committed overlay empty, with a later date than the image below it. */
+    private Stream<Machine.Leftover> committed(VmId vm) {
+        return catalog.entries().life(vm).stream()
+                .flatMap(known -> known.left().stream())
+                .filter(need -> need.startsWith(Part.PATH))
+                .map(need ->
+                        new Machine.Leftover(need.substring(Part.PATH.length()), Machine.Leftover.Kind.WHILE_EMPTY));
     }
 
     VmEntry entryOf(Start order) {
@@ -194,11 +211,15 @@ public final class VmStarter {
         Job job = job(order);
         Machine machine = Objects.requireNonNull(job.entry.machine());
         boolean isNamed = catalog.entries().policy(job.entry).hostsOrDefault().contains(self);
+        HostId lastHost =
+                catalog.entries().vm(order.vm()).orElse(job.entry).at().host();
         for (Part part : machine.partsOn(self)) {
             Part.Sight sight =
                     VolumeFact.compared(part, sights.getOrDefault(part.need(), Part.Sight.of(Part.Flaw.HUNG)));
             Optional<Part.Flaw> flaw = part.flawIn(sight).filter(any -> any != Part.Flaw.SLOW);
             Optional<String> objection = flaw.flatMap(found -> part.objection(found, isNamed, sight.why()))
+                    .or(() -> VolumeFact.unproven(part, sight, lastHost, self)
+                            .map(why -> "cannot use " + part.need() + ": " + why))
                     .or(() -> Optional.ofNullable(sight.facts().get(VolumeFact.BUSY))
                             .map(why -> "cannot open " + part.need() + " yet: " + why));
             if (objection.isPresent()) {
@@ -248,6 +269,7 @@ public final class VmStarter {
         if (objection.isPresent()) {
             return fail(order, Kind.REFUSED, objection.get(), nowNs);
         }
+        boolean ranHere = job.entry.at().host().equals(self);
         Hypervisor.Launch launch = job.copy != null
                 ? inquiries.launch(order.vm(), job.copy, job.definition, Set.copyOf(job.ejected))
                 : new Hypervisor.Launch(
@@ -255,9 +277,14 @@ public final class VmStarter {
                         job.definition,
                         stored.find(order.vm()).map(LocalCopy::digest).orElse(""),
                         stored.isKept(job.entry, job.definition),
-                        job.entry.at().host().equals(self),
+                        ranHere
+                                ? firmware.judge(
+                                        order.vm(),
+                                        job.definition.extrasOrNone().firmware())
+                                : LocalFirmware.NONE,
                         Set.copyOf(job.ejected),
-                        job.entry.profile().resumes() && job.entry.at().host().equals(self));
+                        job.entry.profile().resumes() && ranHere,
+                        ranHere ? Hypervisor.LastEnd.FAILURE_HERE : Hypervisor.LastEnd.FAILURE_ELSEWHERE);
         stored.storing(job.entry, job.definition);
         return new StartStep.Start(launch);
     }

@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.recovery.host.firmware.FileSeal;
 import io.quorumfence.model.recovery.UnknownFields;
+import io.quorumfence.wire.Sha256;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -74,7 +75,12 @@ public record Definition(
     }
 
     /** A small file, compressed and encrypted with a key of the cell. */
-    public record SealedFile(String path, String content) {}
+    public record SealedFile(String path, String content) {
+        /** Equal for equal contents of the same path, until the cell's key changes. */
+        public String digest() {
+            return Sha256.hex(content).substring(0, 16);
+        }
+    }
 
     /** The metadata of a snapshot or of a backup checkpoint. */
     public record Snapshot(String name, String xml, boolean current) {}

@@ -34,14 +34,8 @@ public interface Hypervisor {
      *
      * @param disks the needs of the disks that it writes
      * @param saved whether the host also has a saved image of the VM's memory
-     * @param definedAnew the hypervisor has stored it since it started, so no restore of its files has brought it
      */
-    record Stored(
-            String name, String digest, List<String> disks, boolean saved, boolean autostart, boolean definedAnew) {
-        public Stored(String name, String digest, List<String> disks, boolean saved, boolean autostart) {
-            this(name, digest, disks, saved, autostart, false);
-        }
-
+    record Stored(String name, String digest, List<String> disks, boolean saved, boolean autostart) {
         public Stored(String name, String digest, List<String> disks, boolean saved) {
             this(name, digest, disks, saved, false);
         }
@@ -54,6 +48,7 @@ public interface Hypervisor {
      * @param stored the digest of its stored definition; empty for a transient VM
      * @param blockJob a copy or commit that may switch a disk; empty if there is none
      * @param backupFiles the paths of the scratch and target files of its backup job
+     * @param files those that show a later change
      */
     record Description(
             Definition definition,
@@ -61,9 +56,10 @@ public interface Hypervisor {
             List<Part> parts,
             String stored,
             String blockJob,
-            Set<String> backupFiles) {
+            Set<String> backupFiles,
+            List<WatchedFile> files) {
         public Description(Definition definition, VmProfile profile, List<Part> parts, String stored, String blockJob) {
-            this(definition, profile, parts, stored, blockJob, Set.of());
+            this(definition, profile, parts, stored, blockJob, Set.of(), List.of());
         }
 
         public Description(Definition definition, VmProfile profile) {
@@ -76,30 +72,25 @@ public interface Hypervisor {
      *
      * @param stored the digest that this host's stored definition must still have; empty if it must have none
      * @param keepsStored leave that definition as it is. Otherwise it is backed up and replaced
-     * @param keepsFirmware the VM last ran here, so the host's own firmware state is the newest
+     * @param firmware which of the host's own files stay
      * @param ejected the needs of removable media to leave out
      * @param resumes this host's saved image of the VM is its latest state, so it starts from that
-     * @param followsFailure its last qemu may have left locks behind. A lock on a stopped VM's disk is somebody else's
      */
     record Launch(
             VmId vm,
             Definition definition,
             String stored,
             boolean keepsStored,
-            boolean keepsFirmware,
+            LocalFirmware firmware,
             Set<String> ejected,
             boolean resumes,
-            boolean followsFailure) {
-        public Launch(
-                VmId vm,
-                Definition definition,
-                String stored,
-                boolean keepsStored,
-                boolean keepsFirmware,
-                Set<String> ejected,
-                boolean resumes) {
-            this(vm, definition, stored, keepsStored, keepsFirmware, ejected, resumes, true);
-        }
+            LastEnd lastEnd) {}
+
+    /** A qemu that has failed may have left locks behind. A lock on a stopped VM's disk is somebody else's. */
+    enum LastEnd {
+        STOP,
+        FAILURE_HERE,
+        FAILURE_ELSEWHERE
     }
 
     /**
@@ -269,7 +260,7 @@ public interface Hypervisor {
     Optional<Description> describe(VmId vm);
 
     /** Puts firmware state in place for a start that somebody else has begun. Any thread; it waits for the disk. */
-    default void installFirmware(VmId vm, List<Definition.SealedFile> files) throws IOException {}
+    default void installFirmware(VmId vm, FirmwareToStart state) throws IOException {}
 
     /** Makes the next description of the VM a fresh one. Any thread. */
     default void invalidate(VmId vm) {}

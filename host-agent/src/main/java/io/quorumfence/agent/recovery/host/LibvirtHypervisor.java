@@ -203,12 +203,13 @@ public final class LibvirtHypervisor implements Hypervisor {
                         found.parts(),
                         found.stored(),
                         found.blockJob(),
-                        found.backupFiles()));
+                        found.backupFiles(),
+                        found.files()));
     }
 
     @Override
-    public void installFirmware(VmId vm, List<Definition.SealedFile> files) throws IOException {
-        firmware.put(new FirmwareInstall(), vm, files, false);
+    public void installFirmware(VmId vm, FirmwareToStart state) throws IOException {
+        firmware.put(new FirmwareInstall(), vm, state.files(), state.local());
     }
 
     @Override

@@ -167,7 +167,7 @@ public final class StartCheck {
         return part.use().writesDisk() || part.use() == Part.Use.BACKING;
     }
 
-    private static Map<String, MountProbe.Found> look(Stream<String> paths) throws IOException {
+    public static Map<String, MountProbe.Found> look(Stream<String> paths) throws IOException {
         Map<String, MountProbe.Found> files = new HashMap<>();
         for (Map.Entry<Path, List<String>> mount :
                 HostResources.byMount(Mounts.read(), paths).entrySet()) {

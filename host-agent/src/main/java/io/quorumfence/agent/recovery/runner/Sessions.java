@@ -47,7 +47,7 @@ public final class Sessions {
                 it -> Objects.requireNonNull(open.remove(it.connection())).close());
         runner.serve(HostCommand.Launch.class, threads, it -> {
             forced.forget(it.launch().vm());
-            restarting.put(it.launch().vm(), it.launch().followsFailure());
+            restarting.put(it.launch().vm(), it.launch().lastEnd() != Hypervisor.LastEnd.STOP);
             try {
                 return session(it.connection()).start(it.launch());
             } finally {

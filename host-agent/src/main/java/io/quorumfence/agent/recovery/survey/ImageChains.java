@@ -147,8 +147,8 @@ public final class ImageChains {
         if (!below.parts.isDone() || below.parts.isCompletedExceptionally()) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Description(found.definition(), found.profile(), below.parts.join(), found.stored(), ""));
+        return Optional.of(new Description(
+                found.definition(), found.profile(), below.parts.join(), found.stored(), "", Set.of(), found.files()));
     }
 
     private List<Part> withBackingFiles(List<Part> parts) throws IOException {

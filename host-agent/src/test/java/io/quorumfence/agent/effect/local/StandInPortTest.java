@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.util.NetUtil;
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.probe.clock.RawClock;
+import io.quorumfence.agent.recovery.core.AwayChanges;
+import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.recovery.host.WatchedFile;
+import io.quorumfence.agent.recovery.host.domain.WatchedFiles;
+import io.quorumfence.agent.recovery.runner.StandInFiles;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.Profile;
@@ -22,6 +27,7 @@ import io.quorumfence.model.Promise;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.Terms;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.LocalCommand.SetExpiry;
@@ -39,8 +45,11 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +57,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -270,6 +280,106 @@ class StandInPortTest {
     void itAsksForTheAgentWhenNoPeerAnswers() throws Exception {
         leave();
         Await.until("asked", () -> Files.exists(run.resolve("agent-wanted")));
+    }
+
+    private static final String STATUS = """
+<domstatus state='running'>
+  <source file='/scratch'/>
+  <domain type='kvm'>
+    <currentMemory>1</currentMemory>
+                <alias name='usb'/>
+    <source file='/ä'>
+  </domain>
+</domstatus>
+""";
+
+    /** A running VM with a definition and a file of firmware state. Its word is its name. */
+    private AwayChanges.Watched watched(Path root, String name) throws IOException {
+        for (String directory : List.of("etc/libvirt/qemu", "run/libvirt/qemu", "var/log/libvirt/qemu")) {
+            Files.createDirectories(root.resolve(directory));
+        }
+        Files.writeString(root.resolve("etc/libvirt/qemu/" + name + ".xml"), "");
+        Files.writeString(root.resolve("run/libvirt/qemu/" + name + ".xml"), STATUS);
+        Path variables = Files.setLastModifiedTime(Files.createFile(root.resolve(name)), FileTime.fromMillis(7));
+        List<WatchedFile> files = new ArrayList<>(WatchedFiles.run(root, name));
+        files.add(WatchedFiles.definition(root, name));
+        files.add(new WatchedFile(WatchedFile.Kind.FIRMWARE, 7_000_000, variables.toString()));
+        return new AwayChanges.Watched(new VmId(new UUID(1, 1)), Optional.empty(), name, files);
+    }
+
+    private static void end(Path root, String name, String reason) throws IOException {
+        Files.writeString(
+                root.resolve("var/log/libvirt/qemu/" + name + ".log"),
+                "shutting down, reason=shutdown\nshutting down, reason=" + reason + "\n");
+        Files.delete(root.resolve("run/libvirt/qemu/" + name + ".xml"));
+        Files.delete(root.resolve(name));
+    }
+
+    private void askForChanges(SocketAddress own) throws IOException {
+        awaitRound(any -> true);
+        send(
+                own,
+                codec.encode(
+                        new AckRequest(PEER, SELF, LIFE, HostPhase.JOINED, 5, 0, 0, 1, 1, TERMS, false, false, false)));
+    }
+
+    private List<String> awaitChanges() throws IOException {
+        return ((PeerMessage.Changes)
+                        await(DatagramCodec.Message.class, any -> true).message())
+                .words();
+    }
+
+    @Test
+    void itReportsOnlyTheVmsThatHaveChanged(@TempDir Path root) throws Exception {
+        List<String> changed = List.of("moved", "edited", "undefined", "sealed", "stopped");
+        List<AwayChanges.Watched> vms = new ArrayList<>();
+        for (String name : Stream.concat(Stream.of("same", "ballooned", "crashed"), changed.stream())
+                .toList()) {
+            vms.add(watched(root, name));
+        }
+        Files.writeString(
+                root.resolve("run/libvirt/qemu/ballooned.xml"),
+                STATUS.replace(">1<", ">2<").replace("scratch", "other").replace("<alias name='usb'/>", ""));
+        Files.writeString(root.resolve("run/libvirt/qemu/moved.xml"), STATUS.replace("/ä", "/b"));
+        Files.setLastModifiedTime(root.resolve("etc/libvirt/qemu/edited.xml"), FileTime.fromMillis(1));
+        Files.delete(root.resolve("etc/libvirt/qemu/undefined.xml"));
+        Files.writeString(root.resolve("sealed"), "key");
+        end(root, "crashed", "crashed");
+        end(root, "stopped", "destroyed");
+        new StandInFiles(run).write(vms);
+
+        askForChanges(leave());
+
+        assertThat(awaitChanges()).isEqualTo(changed);
+    }
+
+    @Test
+    void itReportsMoreVmsThanFitOneDatagram() throws Exception {
+        List<String> words = IntStream.range(0, 90).mapToObj("%063d"::formatted).toList();
+        new StandInFiles(run)
+                .write(words.stream()
+                        .map(word -> new AwayChanges.Watched(
+                                new VmId(new UUID(1, 1)), Optional.of(word), "other", List.of()))
+                        .toList());
+
+        askForChanges(leave());
+
+        Set<String> heard = new HashSet<>();
+        while (heard.size() < words.size()) {
+            heard.addAll(awaitChanges());
+        }
+        assertThat(heard).containsExactlyInAnyOrderElementsOf(words);
+    }
+
+    @Test
+    void itKeepsAPeersReportForTheNextAgent() throws Exception {
+        SocketAddress own = leave();
+        awaitRound(any -> true);
+        send(own, codec.encode(new PeerMessage.Changes(PEER, SELF, List.of("../escaped", "word"))));
+
+        Await.until("kept", () -> !new StandInFiles(run).reports().isEmpty());
+        assertThat(new StandInFiles(run).reports())
+                .containsExactly(new HostInput.ChangesReported(PEER, List.of("word")));
     }
 
     private PeerMessage.Vote askForPromise(SocketAddress own, long token) throws IOException {

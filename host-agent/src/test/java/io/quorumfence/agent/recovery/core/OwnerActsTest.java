@@ -64,11 +64,12 @@ class OwnerActsTest {
     void aStartByHandGetsTheFirmwareStateOnlyOnAnotherHostAndWhileTheVmIsDown() {
         CoreHost other = new CoreHost(H2);
         other.follow(host);
-        assertThat(other.core.firmwareFor(VM, other.cell())).isEmpty();
+        assertThat(other.core.firmwareFor(VM, other.cell()).files()).isEmpty();
         host.crash();
         other.follow(host);
-        assertThat(other.core.firmwareFor(VM, other.cell())).containsExactly(VARIABLES, TPM);
-        assertThat(host.core.firmwareFor(VM, host.cell())).isEmpty();
+        assertThat(other.core.firmwareFor(VM, other.cell()).files()).containsExactly(VARIABLES, TPM);
+        assertThat(host.core.firmwareFor(VM, host.cell()).local().wins(VARIABLES))
+                .isTrue();
     }
 
     @Test

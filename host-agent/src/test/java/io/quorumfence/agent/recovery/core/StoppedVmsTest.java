@@ -249,7 +249,7 @@ class StoppedVmsTest {
         exchange();
         second.scan();
         assertThat(second.latest()).containsExactly(H2);
-        assertThat(second.core.firmwareFor(VM, CELL)).containsExactly(new Definition.SealedFile("/tpm", "tpm"));
+        assertThat(second.core.firmwareFor(VM, CELL).files()).containsExactly(new Definition.SealedFile("/tpm", "tpm"));
     }
 
     @Test
@@ -282,7 +282,7 @@ class StoppedVmsTest {
         exchange();
         second.define("a", "two");
         assertThat(second.lookUp()).containsExactlyInAnyOrder(definition("a", "one"), definition("a", "two"));
-        assertThat(second.core.firmwareFor(VM, CELL)).isEmpty();
+        assertThat(second.core.firmwareFor(VM, CELL).files()).containsExactly(new Definition.SealedFile("/tpm", "two"));
     }
 
     @Test

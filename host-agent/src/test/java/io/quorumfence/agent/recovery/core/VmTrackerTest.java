@@ -76,7 +76,7 @@ class VmTrackerTest {
     private List<SealedFile> firmwareOnOtherHost() {
         CoreHost other = new CoreHost(CoreHost.H2);
         other.core.catalog().merge(host.core.catalog().bundle(List.of(CoreHost.VM), null));
-        return other.core.firmwareFor(CoreHost.VM, other.cell());
+        return other.core.firmwareFor(CoreHost.VM, other.cell()).files();
     }
 
     private void runWithTpm(String persistent) {

@@ -12,6 +12,7 @@ import io.quorumfence.agent.recovery.host.firmware.FirmwareInstall;
 import io.quorumfence.agent.recovery.host.firmware.FirmwareState;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,11 +92,11 @@ class FirmwareStateTest {
         byte[] content = new byte[1 << 20];
         Files.write(file, content);
         List<SealedFile> copy = read(LOCAL).files();
-        new FirmwareInstall().put(copy, seal, LOCAL, false);
+        new FirmwareInstall().put(copy, seal, LOCAL);
         assertThat(Path.of(file + FirmwareInstall.REPLACED)).doesNotExist();
 
         Files.write(file, new byte[1], StandardOpenOption.APPEND);
-        new FirmwareInstall().put(copy, seal, LOCAL, false);
+        new FirmwareInstall().put(copy, seal, LOCAL);
 
         assertThat(file).hasBinaryContent(content);
     }
@@ -106,8 +108,7 @@ class FirmwareStateTest {
         assertThat(read(shared).files()).isEmpty();
         assertThat(read(shared).parts()).hasSize(1);
         Files.writeString(file, "newer");
-        assertThatThrownBy(() -> new FirmwareInstall().put(copy, seal, shared, false))
-                .hasMessageContaining("shared storage");
+        assertThatThrownBy(() -> new FirmwareInstall().put(copy, seal, shared)).hasMessageContaining("shared storage");
         assertThat(file).hasContent("newer");
     }
 
@@ -116,7 +117,7 @@ class FirmwareStateTest {
         List<SealedFile> copy = read(LOCAL).files();
         Files.writeString(file, "another VM's");
         FirmwareHome home = new FirmwareHome(seal, Map.of(new VmId(new UUID(0, 2)), file.toString()));
-        assertThatThrownBy(() -> home.put(new FirmwareInstall(), new VmId(new UUID(0, 1)), copy, false))
+        assertThatThrownBy(() -> home.put(new FirmwareInstall(), new VmId(new UUID(0, 1)), copy, LocalFirmware.NONE))
                 .hasMessageContaining("holds the UEFI variables of VM");
         assertThat(file).hasContent("another VM's");
     }
@@ -131,14 +132,32 @@ class FirmwareStateTest {
     void keepsWhatItReplacesAndPutsItBackAfterAFailedStart() throws IOException {
         List<SealedFile> copy = read(LOCAL).files();
         Files.writeString(file, "this host's own");
-        new FirmwareInstall().put(copy, seal, LOCAL, true);
+        new FirmwareHome(seal, Map.of())
+                .put(new FirmwareInstall(), new VmId(new UUID(0, 1)), copy, new LocalFirmware(true, Set.of()));
         assertThat(file).hasContent("this host's own");
 
         FirmwareInstall install = new FirmwareInstall();
-        install.put(copy, seal, LOCAL, false);
+        install.put(copy, seal, LOCAL);
         assertThat(file).hasContent("planted key");
         assertThat(Path.of(file + FirmwareInstall.REPLACED)).hasContent("this host's own");
         install.undo();
         assertThat(file).hasContent("this host's own");
+    }
+
+    @Test
+    void anEarlierLocalFileGivesWayToTheCatalogs(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("vars.fd"), "old");
+        SealedFile old = seal.seal(file.toString(), new ByteArrayInputStream(Files.readAllBytes(file)));
+        SealedFile latest = seal.seal(file.toString(), new ByteArrayInputStream(new byte[] {'n', 'e', 'w'}));
+
+        new FirmwareHome(seal, Map.of())
+                .put(
+                        new FirmwareInstall(),
+                        new VmId(new UUID(0, 1)),
+                        List.of(latest),
+                        new LocalFirmware(true, Set.of(old.digest())));
+
+        assertThat(file).hasContent("new");
+        assertThat(Path.of(file + FirmwareInstall.REPLACED)).hasContent("old");
     }
 }

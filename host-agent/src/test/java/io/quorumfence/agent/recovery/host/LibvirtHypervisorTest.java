@@ -87,13 +87,28 @@ class LibvirtHypervisorTest {
             owner.domainDefineXML(XML.replace("a b.qcow2", "old.qcow2"));
             hypervisor.list();
             String digest = requireNonNull(hypervisor.stored().get(VM)).digest();
-            assertThatThrownBy(() ->
-                            session.start(new Hypervisor.Launch(VM, next, "older", false, false, Set.of(), false)))
+            assertThatThrownBy(() -> session.start(new Hypervisor.Launch(
+                            VM,
+                            next,
+                            "older",
+                            false,
+                            LocalFirmware.NONE,
+                            Set.of(),
+                            false,
+                            Hypervisor.LastEnd.FAILURE_ELSEWHERE)))
                     .isInstanceOf(Hypervisor.NotReady.class);
             session.remove(VM, "older");
             assertThat(owner.domainLookupByName("recovered").getXMLDesc(0)).contains("old.qcow2");
 
-            session.start(new Hypervisor.Launch(VM, next, digest, false, false, Set.of(), false));
+            session.start(new Hypervisor.Launch(
+                    VM,
+                    next,
+                    digest,
+                    false,
+                    LocalFirmware.NONE,
+                    Set.of(),
+                    false,
+                    Hypervisor.LastEnd.FAILURE_ELSEWHERE));
             hypervisor.list();
             assertThat(requireNonNull(hypervisor.stored().get(VM)).disks()).containsExactly("path /pool/a b.qcow2");
             try (Stream<Path> kept = Files.list(backups)) {
@@ -120,7 +135,15 @@ class LibvirtHypervisorTest {
             hypervisor.list();
             String digest = requireNonNull(hypervisor.stored().get(VM)).digest();
             Definition other = new Definition("<not-used/>", XML, false);
-            assertThat(session.start(new Hypervisor.Launch(VM, other, digest, true, true, Set.of(), true)))
+            assertThat(session.start(new Hypervisor.Launch(
+                            VM,
+                            other,
+                            digest,
+                            true,
+                            LocalFirmware.NONE,
+                            Set.of(),
+                            true,
+                            Hypervisor.LastEnd.FAILURE_HERE)))
                     .isEqualTo(owner.domainLookupByName("recovered").getID());
             assertThat(domain.hasManagedSaveImage()).isZero();
         } finally {

@@ -19,7 +19,13 @@ class ImageChainsTest {
 
     private List<Machine.Leftover> scan(String... backupFiles) {
         Hypervisor.Description found = new Hypervisor.Description(
-                new Definition("", "", false), VmProfile.plain("db", 1), List.of(), "", "", Set.of(backupFiles));
+                new Definition("", "", false),
+                VmProfile.plain("db", 1),
+                List.of(),
+                "",
+                "",
+                Set.of(backupFiles),
+                List.of());
         return chains.leftovers(new VmId(new UUID(0, 1)), found, List::of, List::of);
     }
 

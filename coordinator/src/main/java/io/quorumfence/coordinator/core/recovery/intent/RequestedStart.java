@@ -292,7 +292,7 @@ final class RequestedStart implements Pursuit {
                 inquiry.answers.values().stream()
                         .flatMap(answer -> answer.failures().stream())
                         .toList(),
-                stored.machine());
+                request.asked.force() ? source.machine().onAnyReplica() : source.machine());
     }
 
     /** A stopped VM exceeds the commit limit only on the host where it last ran, and only if it fits nowhere else. */

@@ -136,7 +136,7 @@ public final class HostFindings {
                                         .of(part)
                                         .or(() -> Optional.of(ONE_PRIMARY).filter(why -> has(part, VolumeFact.BUSY)))
                                         .map(why -> "cannot open " + part.need() + " while the VM runs: " + why)
-                                : Optional.empty());
+                                : unprovenReplica(entry, part));
                 if (objection.isPresent()) {
                     return objection;
                 }
@@ -180,6 +180,15 @@ public final class HostFindings {
     boolean lacksReplica(VmEntry entry) {
         Machine machine = entry.machine();
         return machine != null && machine.parts().stream().anyMatch(part -> has(part, VolumeFact.REMOTE));
+    }
+
+    /** The VM's last host has each write on its own replica, whatever DRBD calls that host. */
+    private Optional<String> unprovenReplica(VmEntry entry, Part part) {
+        boolean isOwn = host.equals(entry.at().host()) && !has(part, VolumeFact.REMOTE);
+        return isOwn || !has(part, VolumeFact.READ_REPLICAS)
+                ? Optional.empty()
+                : Optional.ofNullable(flaws.get(VolumeFact.READ_REPLICAS.key(part)))
+                        .map(found -> "cannot use " + part.need() + ": " + found.why());
     }
 
     private boolean has(Part part, VolumeFact drawback) {

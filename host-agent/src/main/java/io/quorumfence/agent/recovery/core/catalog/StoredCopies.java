@@ -220,6 +220,19 @@ public final class StoredCopies {
                         definition(vm, copy).orElse(null)));
     }
 
+    /** Holds another host's copy, under a revision that each later one of that host reaches. */
+    public void holdForItsHost(VmId vm, Copy copy, Machine.Hold hold) {
+        if (!hold.equals(copy.machine().hold())) {
+            Content content = new Content(
+                    copy.presence(),
+                    copy.profile(),
+                    copy.machine().held(hold),
+                    definition(vm, copy).orElse(null));
+            Copy held = copy(copy.run(), copy.version(), copy.revision() + 1, content, copy.supersedes());
+            merge(new Bundle.Stored(vm, held.keeping(copy), content.definition));
+        }
+    }
+
     /** Publishes that this host has no stopped VM where the given copy had one. */
     public void end(VmId vm, Copy last, List<Superseded> older) {
         end(StoredVm.entry(vm, last, VmEntry.State.STOPPED), older);

@@ -7,35 +7,26 @@ import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
-import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells an owner's edit of a stored definition from a definition that has come back, as from a backup. A change between
- * two scans is an edit. A change that happened while the agent did not look has to show that it follows the one before.
+ * Tells an owner's edit of a stored definition from an earlier definition that has come back while the agent did not
+ * look, as from a backup. {@link LeftImages} judges the disks of either.
  */
 final class DefinitionChanges {
     private static final int EARLIER_MAX = 16;
 
-    /** What a changed definition is. */
-    enum Origin {
-        EDIT,
-        UNKNOWN,
-        /** Its backing files will tell, and the scan lacks them. */
-        UNREAD
-    }
-
     private final UUID bootId;
     private final HostCatalog catalog;
+    private final LeftImages left;
 
     /** The definitions that were there after a pause of the scans, until this host has taken note of them. */
     private final Set<VmId> unwatched = new HashSet<>();
@@ -47,7 +38,8 @@ final class DefinitionChanges {
     private boolean isWatching;
     private boolean hasSeenThisBoot;
 
-    DefinitionChanges(UUID bootId, HostCatalog catalog) {
+    DefinitionChanges(UUID bootId, HostCatalog catalog, LeftImages left) {
+        this.left = left;
         this.bootId = bootId;
         this.catalog = catalog;
     }
@@ -109,47 +101,29 @@ final class DefinitionChanges {
         listed.remove(vm);
     }
 
-    /** @param parts those of the changed definition, with its backing files, if they are known */
-    Origin origin(VmId vm, @Nullable LocalCopy before, Stored stored, Optional<List<Part>> parts) {
+    /** Whether an owner has made the changed definition from the one before. */
+    boolean isEdit(VmId vm, @Nullable LocalCopy before, Stored stored) {
         Machine current = catalog.entries().described(vm).map(VmEntry::machine).orElse(null);
         if (current == null) {
-            return before != null || isWatched(vm) || hasSeenThisBoot ? Origin.EDIT : Origin.UNKNOWN;
+            return before != null || isWatched(vm) || hasSeenThisBoot;
         }
         List<String> digests = catalog.currentDigests(vm);
-        boolean wasCurrent = before != null
-                && (before.isMadeFrom(digests)
-                        || catalog.entries().vm(vm).filter(before::isEditOf).isPresent());
-        if (isWatched(vm) && (wasCurrent || digests.isEmpty())) {
-            return Origin.EDIT;
+        if (isWatched(vm) && digests.isEmpty()) {
+            return true;
         }
-        if (before != null && !wasCurrent && (!isWatched(vm) || keepsStaleDisk(before, stored, current))) {
-            return Origin.UNKNOWN;
+        if (before == null) {
+            // The agent itself may just have defined a transient VM.
+            return isWatched(vm) || wasWatchedInThisBoot(vm) || current.stored().isEmpty();
         }
-        // libvirt rewrites the definition when a block job switches to a new image, or back to a backing file.
-        boolean hadJob = current.isHeldFor(Machine.Hold.BLOCK_JOB);
-        List<String> written = before == null ? current.disks() : before.disks();
-        if (stored.disks().stream().anyMatch(disk -> !written.contains(disk) && hasLeft(current, disk, hadJob))) {
-            return Origin.UNKNOWN;
+        if (!before.isMadeFrom(digests)
+                && catalog.entries().vm(vm).filter(before::isEditOf).isEmpty()) {
+            return isWatched(vm) && !keepsStaleDisk(before, stored, current);
         }
-        boolean isSameBoot =
-                before == null ? wasWatchedInThisBoot(vm) : before.bootId().equals(bootId);
-        if (isWatched(vm) || (isSameBoot && (before == null || hadJob))) {
-            return Origin.EDIT;
-        }
-        // The agent itself may just have defined a transient VM.
-        if (before == null
-                ? !current.stored().isEmpty()
-                : before.lineageOrNone().earlier().contains(stored.digest())) {
-            return Origin.UNKNOWN;
-        }
-        if (isSameBoot
-                || hadJob
-                || (before != null && stored.definedAnew())
-                || stored.disks().containsAll(written)) {
-            return Origin.EDIT;
-        }
-        return parts.map(all -> needs(all).containsAll(written) ? Origin.EDIT : Origin.UNKNOWN)
-                .orElse(Origin.UNREAD);
+        // A commit brings an earlier definition back too.
+        boolean mayBeCommit = left.isPivot(vm, stored.disks())
+                ? before.bootId().equals(bootId)
+                : left.writesLeftImage(vm, stored.disks());
+        return isWatched(vm) || mayBeCommit || !before.lineageOrNone().earlier().contains(stored.digest());
     }
 
     /** An edit of an outdated definition makes it current only if it corrects the disks. */
@@ -159,26 +133,10 @@ final class DefinitionChanges {
         return KeptDefinitions.hasStaleDisk(kept, before.upkeepOrNone().pending(), current);
     }
 
-    /** Whether the VM wrote this image once, and has gone on to another. */
-    private static boolean hasLeft(Machine current, String disk, boolean mayBeCommitted) {
-        if (needs(current.parts()).contains(disk)) {
-            return !mayBeCommitted && current.parts().stream().anyMatch(part -> isBacking(part, disk));
-        }
-        return current.leftovers().stream().anyMatch(image -> disk.equals(Part.PATH + image.path()));
-    }
-
-    private static boolean isBacking(Part part, String disk) {
-        return part.use() == Part.Use.BACKING && part.need().equals(disk);
-    }
-
-    private static List<String> needs(List<Part> parts) {
-        return parts.stream().map(Part::need).toList();
-    }
-
     /**
      * The lineage of the definition that libvirt has now.
      *
-     * @param isEdit it has changed by an {@link Origin#EDIT}
+     * @param isEdit it has changed by an {@link #isEdit edit}
      * @param isChosen an operator has stored it with {@code qf}, or the VM runs here
      */
     Lineage lineage(VmId vm, @Nullable LocalCopy before, Stored stored, boolean isEdit, boolean isChosen) {

@@ -34,7 +34,11 @@ final class DefinitionJudge {
         /** The catalog has a version from this host, and the definition was not made from that. */
         UNRELATED,
         /** Another host has a version with other disks, and neither was made from the other. */
-        CONTESTED
+        CONTESTED,
+        /** It goes back to an image that the VM has left. */
+        LEFT,
+        /** It may do so, and this host has not looked at the images yet. */
+        UNCHECKED
     }
 
     /** @param why a clause; empty for a current definition */
@@ -43,6 +47,11 @@ final class DefinitionJudge {
 
         boolean is(Finding other) {
             return finding == other;
+        }
+
+        /** An operator has to choose between the definition and the catalog's version. */
+        boolean isDoubt() {
+            return is(Finding.UNRELATED) || is(Finding.LEFT) || is(Finding.UNCHECKED);
         }
 
         /** A contested definition is published beside the other, so that an operator can choose between them. */
@@ -54,8 +63,10 @@ final class DefinitionJudge {
     private final HostId self;
     private final UUID bootId;
     private final HostCatalog catalog;
+    private final LeftImages left;
 
-    DefinitionJudge(HostId self, UUID bootId, HostCatalog catalog) {
+    DefinitionJudge(HostId self, UUID bootId, HostCatalog catalog, LeftImages left) {
+        this.left = left;
         this.self = self;
         this.bootId = bootId;
         this.catalog = catalog;
@@ -69,9 +80,10 @@ final class DefinitionJudge {
         // The edit of a definition that the catalog does not know has that one as its base, and makes no new VM.
         return behind(copy.vm(), copy.digest().equals(copy.lineageOrNone().base()))
                 .or(() -> outdated(copy).map(why -> new Verdict(Finding.OUTDATED, why)))
-                .or(() -> forgottenWhileBehind(copy))
+                .or(() -> heldElsewhere(copy))
                 .or(() -> deleted(copy))
                 .or(() -> unrelated(copy))
+                .or(() -> goesBack(copy))
                 .or(() -> contested(copy))
                 .orElse(Verdict.CURRENT);
     }
@@ -90,11 +102,15 @@ final class DefinitionJudge {
                         : host + " may have changed the VM, and that change has not arrived on " + self);
     }
 
-    /** An owner's edit since then is a choice. */
-    private Optional<Verdict> forgottenWhileBehind(LocalCopy copy) {
-        return catalog.missedBeforeForget(copy.vm())
-                .filter(any ->
-                        catalog.entries().vm(copy.vm()).filter(copy::isEditOf).isEmpty())
+    /** An owner who gives the VM other disks on this host makes a choice. */
+    private Optional<Verdict> heldElsewhere(LocalCopy copy) {
+        return catalog.missedElsewhere(copy.vm())
+                .filter(any -> catalog.entries()
+                        .vm(copy.vm())
+                        .filter(copy::isEditOf)
+                        .filter(entry -> entry.machine() == null
+                                || !entry.machine().disks().containsAll(copy.disks()))
+                        .isEmpty())
                 .map(this::behind);
     }
 
@@ -178,6 +194,14 @@ final class DefinitionJudge {
                         "the definition on " + self + " was not made from the catalog's; "
                                 + Phrases.differentDisks(
                                         "that on " + self, copy.disks(), "the catalog's", version.disks())));
+    }
+
+    private Optional<Verdict> goesBack(LocalCopy copy) {
+        return left.lacksAnswer(copy.vm(), copy.disks())
+                ? Optional.of(new Verdict(Finding.UNCHECKED, self + " has not looked at its disks yet"))
+                : left.ofDefinition(copy.vm(), copy.disks())
+                        .map(why -> new Verdict(
+                                Finding.LEFT, "the definition on " + self + " is older than the VM's disks: " + why));
     }
 
     private Optional<Verdict> contested(LocalCopy copy) {

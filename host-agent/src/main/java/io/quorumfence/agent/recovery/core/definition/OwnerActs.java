@@ -8,6 +8,7 @@ import io.quorumfence.agent.recovery.core.catalog.StoredCopies;
 import io.quorumfence.agent.recovery.core.run.Descriptions;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.host.LocalFirmware;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
@@ -19,7 +20,6 @@ import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.State;
 import io.quorumfence.model.recovery.VmProfile;
-import io.quorumfence.model.recovery.VolumeFact;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +35,10 @@ public final class OwnerActs {
     private final HostId self;
     private final UUID bootId;
     private final HostCatalog catalog;
+    private final FirmwareHistory firmware;
 
-    public OwnerActs(HostId self, UUID bootId, HostCatalog catalog) {
+    public OwnerActs(HostId self, UUID bootId, HostCatalog catalog, FirmwareHistory firmware) {
+        this.firmware = firmware;
         this.self = self;
         this.bootId = bootId;
         this.catalog = catalog;
@@ -120,11 +122,14 @@ public final class OwnerActs {
     private void publish(VmEntry entry, Definition old, Scan.Described found, boolean isAct) {
         Definition.Extras here = found.description().definition().extrasOrNone();
         // A stored definition need not name the file of its UEFI variables.
-        Map<String, Definition.SealedFile> firmware = new LinkedHashMap<>();
-        Stream.concat(old.extrasOrNone().firmware().stream(), here.firmware().stream())
-                .forEach(file -> firmware.put(file.path(), file));
+        Map<String, Definition.SealedFile> files = new LinkedHashMap<>();
+        LocalFirmware local = firmware.judge(entry.vm(), old.extrasOrNone().firmware());
+        Stream.concat(
+                        old.extrasOrNone().firmware().stream(),
+                        here.firmware().stream().filter(local::wins))
+                .forEach(file -> files.put(file.path(), file));
         Definition.Extras extras =
-                entry.at().host().equals(self) ? here.withFirmware(List.copyOf(firmware.values())) : old.extrasOrNone();
+                entry.at().host().equals(self) ? here.withFirmware(List.copyOf(files.values())) : old.extrasOrNone();
         Scan.Described edited = Descriptions.whileInactive(found);
         Machine machine = sharingAsBefore(Descriptions.machine(self, edited, extras, entry.machine()), entry);
         VmProfile described = Descriptions.profile(found.description().profile(), machine);
@@ -278,10 +283,7 @@ public final class OwnerActs {
     private Machine forced(VmEntry entry, Machine machine) {
         return catalog.entries().hold(entry).isPresent()
                 ? machine.released(machine.isHeldFor(Machine.Hold.OVERLAY))
-                : machine.released(false)
-                        .madeOf(machine.parts().stream()
-                                .map(VolumeFact.CURRENT_REPLICAS::removedFrom)
-                                .toList());
+                : machine.released(false).onAnyReplica();
     }
 
     /** The next start looks for overlays again, so a retry may lift that hold and no other. */

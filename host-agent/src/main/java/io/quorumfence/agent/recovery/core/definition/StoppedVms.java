@@ -11,7 +11,9 @@ import io.quorumfence.agent.recovery.core.run.ExaminedVms;
 import io.quorumfence.agent.recovery.core.run.Jobs;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Definition.Extras;
+import io.quorumfence.agent.recovery.host.FirmwareToStart;
 import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
+import io.quorumfence.agent.recovery.host.LocalFirmware;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
@@ -22,6 +24,7 @@ import io.quorumfence.model.recovery.StoredVm.Copy;
 import io.quorumfence.model.recovery.StoredVm.Presence;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,8 +39,10 @@ public final class StoppedVms {
     private final Catalog entries;
     private final StoredCopies copies;
     private final StoredDefinitions local;
+    private final FirmwareHistory firmware;
 
-    public StoppedVms(HostId self, HostCatalog catalog, StoredDefinitions local) {
+    public StoppedVms(HostId self, HostCatalog catalog, StoredDefinitions local, FirmwareHistory firmware) {
+        this.firmware = firmware;
         this.self = self;
         this.catalog = catalog;
         this.local = local;
@@ -100,7 +105,7 @@ public final class StoppedVms {
             }
             Scan.Described found = scan.describedAsStored(vm).orElse(null);
             if (found != null) {
-                publish(vm, stored, found);
+                publish(vm, stored, found, !local.isChosen(vm, scan) && goesBackAlone(vm, stored));
             } else if (copies.own(vm).isEmpty()) {
                 entries.vm(vm).ifPresent(entry -> publishAsItRan(entry, stored));
             }
@@ -110,7 +115,8 @@ public final class StoppedVms {
     /** A definition that the VM's last run has passed over counts only if it equals the latest one. */
     private boolean counts(VmId vm, Stored stored) {
         VmEntry entry = entries.vm(vm).orElse(null);
-        if (!local.hasNoted(vm, stored.digest()) || !local.verdict(vm).allowsPublication()) {
+        if (!local.hasNoted(vm, stored.digest())
+                || !(local.verdict(vm).allowsPublication() || goesBackAlone(vm, stored))) {
             return false;
         }
         if (entry == null
@@ -123,6 +129,14 @@ public final class StoppedVms {
         return entries.latestCopies(vm).stream().anyMatch(isEqual)
                 || (local.hasNewerEdit(entry)
                         && entries.stored(vm).on(self).filter(isEqual).isEmpty());
+    }
+
+    /** An old definition was stored during the VM's run. It is published with a hold, or the catalog had none. */
+    private boolean goesBackAlone(VmId vm, Stored stored) {
+        return local.verdict(vm).is(Finding.LEFT)
+                && entries.usableCopies(vm).stream()
+                        .allMatch(copy ->
+                                copy.host().equals(self) && copy.digest().equals(stored.digest()));
     }
 
     /** A kept definition follows its VM's disks, even to a path that means another file on this host. */
@@ -164,13 +178,17 @@ public final class StoppedVms {
                                 + unread.get(0).need()));
     }
 
-    private void publish(VmId vm, Stored stored, Scan.Described found) {
+    private void publish(VmId vm, Stored stored, Scan.Described found, boolean goesBack) {
         Optional<Copy> own = copies.usable(vm);
         Optional<Copy> unchanged = own.filter(copy -> copy.digest().equals(stored.digest()));
         Extras here = found.description().definition().extrasOrNone();
-        Optional<Extras> known = knownExtras(vm, own);
-        boolean isComplete = own.map(copy -> copy.presence() == Presence.COMPLETE)
-                .orElseGet(() -> beginsComplete(vm, here, known.isPresent()));
+        Optional<Extras> last = publishedFromHere(vm);
+        boolean hasGoneBack = last.filter(old -> !firmware.accepts(vm, here.firmware(), old.firmware()))
+                .isPresent();
+        Optional<Extras> known = hasGoneBack ? last : knownExtras(vm, own);
+        boolean isComplete = !hasGoneBack
+                && own.map(copy -> copy.presence() == Presence.COMPLETE)
+                        .orElseGet(() -> beginsComplete(vm, here, known.isPresent()));
         Extras extras = isComplete
                 ? here
                 : known.map(other -> borrowed(vm, here, other)).orElse(here);
@@ -185,9 +203,20 @@ public final class StoppedVms {
                     .orElse(machine)
                     .madeOf(published.parts());
         }
+        if (entries.vm(vm).filter(entry -> entry.at().host().equals(self)).isPresent()) {
+            machine = machine.madeOf(machine.parts().stream()
+                    .map(part -> Optional.ofNullable(found.sights().get(part.need()))
+                            .map(sight -> VolumeFact.atRest(part, sight))
+                            .orElse(part))
+                    .toList());
+        }
         if (!isComplete && known.isEmpty() && hadFirmwareState(vm)) {
             machine = machine.held(new Machine.Hold(
                     Machine.Hold.BEHIND, "the host that last ran it has not sent its UEFI variables or TPM state"));
+        }
+        if (goesBack) {
+            machine = machine.held(
+                    new Machine.Hold(Machine.Hold.BEHIND, local.verdict(vm).why()));
         }
         Content content = new Content(
                 isComplete ? Presence.COMPLETE : Presence.DEFINITION,
@@ -201,6 +230,18 @@ public final class StoppedVms {
             Predicate<Copy> isBasis = other -> own.isPresent() && !StoredVm.differ(List.of(own.get(), other));
             copies.replace(vm, entries.lastRun(vm), content, copies.others(vm, false, isBasis));
         }
+    }
+
+    /** What the catalog has of the VM's firmware files and snapshots, if it has them from this host. */
+    private Optional<Extras> publishedFromHere(VmId vm) {
+        Optional<Definition> last = copies.own(vm).isPresent()
+                ? copies.usable(vm)
+                        .filter(copy -> copy.presence() == Presence.COMPLETE)
+                        .flatMap(copy -> copies.definition(vm, copy))
+                : entries.vm(vm)
+                        .filter(entry -> entry.at().host().equals(self) && !wasUndefined(vm))
+                        .flatMap(catalog::lastDefinition);
+        return last.map(Definition::extrasOrNone);
     }
 
     /** Whether the firmware files and snapshots on this host are the VM's own. Others may be left from long ago. */
@@ -258,17 +299,20 @@ public final class StoppedVms {
         return stored.saved() ? described.savedByOwner() : described;
     }
 
-    /** The firmware state for a start by hand, if another host has the originals and there is no doubt which. */
-    public List<Definition.SealedFile> firmwareFor(VmId vm) {
+    /** The firmware state for a start by hand, unless there is doubt which it is. */
+    public FirmwareToStart firmwareFor(VmId vm) {
+        Optional<List<Definition.SealedFile>> own = publishedFromHere(vm).map(Extras::firmware);
+        if (own.isPresent()) {
+            return new FirmwareToStart(own.get(), firmware.judge(vm, own.get()));
+        }
         List<Copy> usable = entries.usableCopies(vm);
         List<Copy> complete = usable.stream()
                 .filter(copy -> copy.presence() == Presence.COMPLETE)
                 .toList();
-        if (entries.latestCopies(vm).isEmpty()
-                || complete.stream().anyMatch(copy -> copy.host().equals(self))
-                || StoredVm.differ(complete)) {
-            return List.of();
+        if (entries.latestCopies(vm).isEmpty() || StoredVm.differ(complete)) {
+            return FirmwareToStart.NONE;
         }
-        return knownExtras(vm, Optional.empty()).map(Extras::firmware).orElse(List.of());
+        return new FirmwareToStart(
+                knownExtras(vm, Optional.empty()).map(Extras::firmware).orElse(List.of()), LocalFirmware.NONE);
     }
 }

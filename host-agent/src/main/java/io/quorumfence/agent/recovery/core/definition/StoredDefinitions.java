@@ -6,7 +6,6 @@ import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.agent.recovery.core.LocalCopy.Lineage;
 import io.quorumfence.agent.recovery.core.LocalCopy.Standing;
 import io.quorumfence.agent.recovery.core.Scan;
-import io.quorumfence.agent.recovery.core.definition.DefinitionChanges.Origin;
 import io.quorumfence.agent.recovery.core.definition.DefinitionJudge.Finding;
 import io.quorumfence.agent.recovery.core.definition.DefinitionJudge.Verdict;
 import io.quorumfence.agent.recovery.core.run.Jobs;
@@ -15,7 +14,6 @@ import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
-import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.StoredVm;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.State;
@@ -39,7 +37,7 @@ public final class StoredDefinitions {
     private static final String UNKNOWN_DIGEST = "?";
 
     /** An operator has stored this definition with {@code qf}. No scan would notice one that is unchanged. */
-    private record Choice(String digest, long atNs) {}
+    private record Choice(String digest, boolean isForced, long atNs) {}
 
     /** What a scan's work on a definition depends on. */
     private record Inputs(Stored stored, @Nullable LocalCopy copy, Optional<VmEntry> entry, StoredVm row) {}
@@ -56,6 +54,7 @@ public final class StoredDefinitions {
     private final Arrivals arrivals;
     private final DefinitionJudge judge;
     private final DefinitionChanges changes;
+    private final LeftImages left;
     private final Map<VmId, LocalCopy> copies = new TreeMap<>();
 
     /** The copies from before {@link #storing}, while those starts last. */
@@ -71,8 +70,13 @@ public final class StoredDefinitions {
         this.catalog = catalog;
         this.acts = acts;
         arrivals = new Arrivals(catalog);
-        judge = new DefinitionJudge(self, bootId, catalog);
-        changes = new DefinitionChanges(bootId, catalog);
+        left = new LeftImages(self, catalog.entries());
+        judge = new DefinitionJudge(self, bootId, catalog, left);
+        changes = new DefinitionChanges(bootId, catalog, left);
+    }
+
+    public LeftImages leftImages() {
+        return left;
     }
 
     /** While the disk is full the file is loaded again and again, and lists copies that are long gone. */
@@ -96,8 +100,8 @@ public final class StoredDefinitions {
         return Optional.ofNullable(copies.get(vm));
     }
 
-    public void choose(VmId vm, String digest, long nowNs) {
-        choices.put(vm, new Choice(digest, nowNs));
+    public void choose(VmId vm, String digest, boolean isForced, long nowNs) {
+        choices.put(vm, new Choice(digest, isForced, nowNs));
     }
 
     /** The VMs whose choice has not taken effect yet. Whoever puts one into effect removes it. */
@@ -105,11 +109,16 @@ public final class StoredDefinitions {
         return choices.keySet();
     }
 
+    /** A choice that goes back to an image which the VM has left counts only if it is forced. */
     public boolean isChosen(VmId vm, Scan scan) {
         Stored stored = scan.stored().get(vm);
+        Choice choice = choices.get(vm);
         return stored != null
-                && choices.containsKey(vm)
-                && choices.get(vm).digest.equals(stored.digest());
+                && choice != null
+                && choice.digest.equals(stored.digest())
+                && (choice.isForced
+                        || (!left.lacksAnswer(vm, stored.disks())
+                                && left.ofDefinition(vm, stored.disks()).isEmpty()));
     }
 
     /** Current if this host knows of no definition, unless it is behind. */
@@ -138,7 +147,7 @@ public final class StoredDefinitions {
                 && find(entry.vm())
                         .filter(copy -> !copy.digest().equals(machine.stored()))
                         .filter(copy -> isCurrent(copy)
-                                || (judge.of(copy).is(Finding.UNRELATED)
+                                || (judge.of(copy).isDoubt()
                                         && !copy.lineageOrNone().reported()))
                         .isPresent();
     }
@@ -168,7 +177,7 @@ public final class StoredDefinitions {
 
     /** Whether the loss of this definition shows that its owner has deleted the VM. */
     boolean isDeletion(LocalCopy copy) {
-        return copy.bootId().equals(bootId) && !judge.of(copy).is(Finding.UNRELATED);
+        return copy.bootId().equals(bootId) && !judge.of(copy).isDoubt();
     }
 
     public void listed(Map<VmId, Stored> stored) {
@@ -210,6 +219,7 @@ public final class StoredDefinitions {
         choices.values().removeIf(choice -> scan.begunNs() - choice.atNs > CHOICE_NS);
         choices.keySet().removeIf(scan.active()::containsKey);
         changes.scanBegins(scan);
+        left.forgetObsolete();
         atRest.keySet().retainAll(scan.stored().keySet());
         reportedDeleted.retainAll(scan.stored().keySet());
         List<LocalCopy> before = all();
@@ -295,14 +305,22 @@ public final class StoredDefinitions {
         if (catalog.entries().isDeleted(vm) && (isChosen || (isWritten && changes.isOfThisBoot(vm, before)))) {
             catalog.beginLife(vm);
         }
-        Origin origin = isChanged && !isChosen ? changes.origin(vm, before, stored, partsOf(vm, scan)) : Origin.UNKNOWN;
-        if (origin == Origin.UNREAD && (catalog.entries().isStopped(vm) || acts.isDown(vm, scan.cell()))) {
-            return; // The copy stays as it was, so no start passes over the change, and the next scan tries again.
-        }
-        boolean isEdited = isChosen || (origin == Origin.EDIT && !KeptDefinitions.isUpdate(before, stored));
-        Lineage lineage = changes.lineage(vm, before, stored, origin == Origin.EDIT, isChosen);
+        boolean isEdit = isChanged && !isChosen && changes.isEdit(vm, before, stored);
+        boolean isEdited = isChosen || (isEdit && !KeptDefinitions.isUpdate(before, stored));
+        Lineage lineage = changes.lineage(vm, before, stored, isEdit, isChosen);
         LocalCopy copy = inactiveCopy(vm, stored, end, isEdited, lineage);
         Verdict verdict = judge.of(copy);
+        boolean awaitsLook = !isChosen
+                && left.lacksAnswer(vm, stored.disks())
+                && (choices.containsKey(vm) || (isChanged && verdict.is(Finding.UNCHECKED)));
+        if (awaitsLook || verdict.is(Finding.UNCHECKED) || verdict.is(Finding.LEFT)) {
+            // An owner may yet commit the newer image.
+            left.question(vm, stored.disks()).ifPresent(question -> out.add(new HostAction.LookAtImages(question)));
+        }
+        if (awaitsLook) {
+
+            return; // The note stays as it was, so the next scan sees the same change.
+        }
         if ((isChosen || verdict.is(Finding.CURRENT)) && !(before != null && judge.isLeftOver(before))) {
             long sequence = catalog.entries().sequence();
             if (!acts.takeEdit(scan, vm, stored, isEdited, out)) {
@@ -332,7 +350,8 @@ public final class StoredDefinitions {
         Lineage lineage = copy.lineageOrNone();
         if (verdict.is(Finding.DELETED) && reportedDeleted.add(vm)) {
             out.add(new HostAction.Note("VM " + stored.name() + " is left out of the catalog: " + verdict.why()));
-        } else if (verdict.is(Finding.UNRELATED) && !lineage.reported()) {
+        } else if ((verdict.is(Finding.UNRELATED) || (verdict.is(Finding.LEFT) && !isPublished(copy)))
+                && !lineage.reported()) {
             // Only once, or the doubt would be back before a start that an operator has forced.
             acts.doubt(vm, stored.name(), verdict.why(), out);
             note(copy.with(new Lineage(lineage.base(), lineage.earlier(), true)));
@@ -344,6 +363,13 @@ public final class StoredDefinitions {
                 out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), verdict.why()));
             }
         }
+    }
+
+    /** The catalog has this very definition. A VM that ran with it waiting restarts on the disks of that run. */
+    private boolean isPublished(LocalCopy copy) {
+        return catalog.ownVersion(copy.vm())
+                .filter(version -> version.stored().equals(copy.digest()))
+                .isPresent();
     }
 
     /** Whether a definition that the catalog has passed over may be the only one of the VM's last run. */
@@ -368,10 +394,6 @@ public final class StoredDefinitions {
                         .anyMatch(machine -> Machine.Hold.missedFrom(self).equals(machine.hold()));
         return (isEqual || left.stream().allMatch(machine -> machine.isHeldFor(Machine.Hold.BEHIND)))
                 && (cell.hookEnforces() || isHarmless);
-    }
-
-    private static Optional<List<Part>> partsOf(VmId vm, Scan scan) {
-        return scan.describedAsStored(vm).map(found -> found.description().parts());
     }
 
     private LocalCopy inactiveCopy(VmId vm, Stored stored, @Nullable State end, boolean isEdited, Lineage lineage) {
@@ -437,12 +459,19 @@ public final class StoredDefinitions {
     }
 
     /**
-     * Why this host must not start the VM from its stored definition.
+     * Why this host must not start the VM.
      *
-     * @param images those of the start, if the hook has named them. libvirt's autostart precedes the first scan
+     * @param disks those of the start, if the hook has named them. libvirt's autostart precedes the first scan
      */
-    public Optional<String> refusal(VmId vm, Optional<List<Part>> images) {
-        Verdict verdict = images.filter(any -> mayHave(vm) && !changes.isWatched(vm))
+    public Optional<String> refusal(VmId vm, Optional<List<String>> disks) {
+        return refusalOfDefinition(vm, disks)
+                .or(() -> disks.flatMap(all -> left.ofStart(vm, all))
+                        .map(why -> why + "; to accept that, run virsh define, and then qf vm define " + vm
+                                + " FILE --force"));
+    }
+
+    private Optional<String> refusalOfDefinition(VmId vm, Optional<List<String>> disks) {
+        Verdict verdict = disks.filter(any -> mayHave(vm) && !changes.isWatched(vm))
                 .map(some -> unread(vm, some)
                         .or(() -> find(vm).map(this::ended))
                         .map(judge::of)
@@ -450,15 +479,16 @@ public final class StoredDefinitions {
                 .or(() -> find(vm).map(this::ended).map(judge::of))
                 .orElse(Verdict.CURRENT);
         return switch (verdict.finding()) {
-            case CURRENT -> find(vm).flatMap(judge::leftLocalDisk);
+            case CURRENT, UNCHECKED -> find(vm).flatMap(judge::leftLocalDisk);
             case OUTDATED -> Optional.of("the definition on " + self + " is out of date: " + verdict.why());
             case DELETED -> Optional.of(verdict.why());
             case BEHIND ->
                 Optional.of(verdict.why()
-                        + (catalog.missedBeforeForget(vm).isEmpty()
+                        + (catalog.missedElsewhere(vm).isEmpty()
+                                        || !catalog.entries().isStopped(vm)
                                 ? "; see qf recovery"
                                 : "; boot that host, or run qf vm start " + vm + " --force"));
-            case UNRELATED, CONTESTED ->
+            case UNRELATED, CONTESTED, LEFT ->
                 Optional.of(verdict.why() + "; qf explain vm " + vm + " names the command that chooses one");
         };
     }
@@ -478,16 +508,9 @@ public final class StoredDefinitions {
     }
 
     /** What a scan would note of a definition that has got other disks while the agent did not look. */
-    private Optional<LocalCopy> unread(VmId vm, List<Part> images) {
+    private Optional<LocalCopy> unread(VmId vm, List<String> disks) {
         LocalCopy before = copies.get(vm);
-        Stored stored = new Stored(
-                "",
-                UNKNOWN_DIGEST,
-                images.stream()
-                        .filter(image -> image.use().writesDisk())
-                        .map(Part::need)
-                        .toList(),
-                false);
+        Stored stored = new Stored("", UNKNOWN_DIGEST, disks, false);
         List<String> known = new ArrayList<>(before == null ? List.of() : before.disks());
         catalog.entries().described(vm).map(VmEntry::machine).ifPresent(current -> known.addAll(current.disks()));
         if (catalog.entries().isDeleted(vm) && before == null) {
@@ -497,7 +520,7 @@ public final class StoredDefinitions {
         if (known.containsAll(stored.disks())) {
             return Optional.empty();
         }
-        boolean isEdit = changes.origin(vm, before, stored, Optional.of(images)) == Origin.EDIT;
+        boolean isEdit = changes.isEdit(vm, before, stored);
         return Optional.of(inactiveCopy(vm, stored, null, isEdit, changes.lineage(vm, before, stored, isEdit, false)));
     }
 

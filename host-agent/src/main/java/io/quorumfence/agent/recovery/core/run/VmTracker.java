@@ -20,6 +20,7 @@ import io.quorumfence.model.recovery.VmEntry.Location;
 import io.quorumfence.model.recovery.VmEntry.State;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -140,7 +141,12 @@ public final class VmTracker {
                                 PlannedStop.removedFrom(entry.profile())
                                         .withCameBackPaused(definition.paused()
                                                 && !entry.profile().resumes()),
-                                machine == null ? null : machine.on(self)),
+                                machine == null
+                                        ? null
+                                        : machine.on(self)
+                                                .madeOf(machine.parts().stream()
+                                                        .map(VolumeFact::inUse)
+                                                        .toList())),
                 definition.with(definition.extrasOrNone().sent()));
         catalog.noteMove(entry, self, catalog.entries().origin(entry).leavesForMaintenance(entry));
     }

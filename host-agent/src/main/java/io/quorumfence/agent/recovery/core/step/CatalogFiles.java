@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.core.step;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.definition.FirmwareHistory;
 import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
@@ -25,6 +26,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the catalog on the local disk for a power loss of the whole cell, with one file for each entry. */
 public final class CatalogFiles {
@@ -40,7 +42,8 @@ public final class CatalogFiles {
     private static final long RETRY_NS = 10 * Agenda.SECOND;
     private static final Pattern OF_A_VM = Pattern.compile("(?:vm|policy|origin)-(" + VmId.FORM + ")\\.json");
 
-    public record Copies(List<LocalCopy> copies) {}
+    /** @param firmware null from 0.6 */
+    public record Copies(List<LocalCopy> copies, @Nullable List<FirmwareHistory.Note> firmware) {}
 
     public record Kept(List<VmId> vms) {}
 
@@ -124,6 +127,7 @@ public final class CatalogFiles {
         isWhole &= content.isPresent() || name.equals(COPIES);
         if (content.orElse(null) instanceof Copies file) {
             core.remember(file.copies);
+            core.firmware().remember(Objects.requireNonNullElse(file.firmware, List.of()));
         } else if (content.orElse(null) instanceof Kept file) {
             hasKept = true;
             isWhole &= file.vms.stream().allMatch(catalog::hasRow);
@@ -188,7 +192,7 @@ public final class CatalogFiles {
         }
         if (core.copiesRevision() != savedRevision) {
             savedRevision = core.copiesRevision();
-            files.put(COPIES, new Copies(core.copies()));
+            files.put(COPIES, new Copies(core.copies(), core.firmware().all()));
         }
         List<Life> kept = lives.kept();
         if (kept != null) {

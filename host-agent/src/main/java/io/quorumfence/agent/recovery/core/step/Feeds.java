@@ -110,6 +110,7 @@ final class Feeds {
                 new HostCommand.FetchDefinitions(peer, vms.subList(0, count)),
                 bundle -> {
                     core.catalog().merge(bundle);
+                    core.away().holdAgain();
                     fetch(peer, vms.subList(count, vms.size()), failed, done);
                 },
                 failed);

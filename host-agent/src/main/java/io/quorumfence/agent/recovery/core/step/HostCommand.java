@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core.step;
 
+import io.quorumfence.agent.recovery.core.AwayChanges;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.CellShutdown;
 import io.quorumfence.agent.recovery.core.DiskGuard;
@@ -11,6 +12,7 @@ import io.quorumfence.agent.recovery.core.Qemus;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.core.ShutdownBinding;
 import io.quorumfence.agent.recovery.core.StartStep;
+import io.quorumfence.agent.recovery.core.definition.LeftImages;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Handover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
@@ -61,7 +63,15 @@ public sealed interface HostCommand<R> {
     /** Reads what an earlier process of this boot had under way, and begins to answer {@code qf-drain}. */
     record Inherit() implements HostCommand<Inherited> {}
 
-    record Inherited(Stops stops, List<MigrationNote> migrations, List<Handover> handovers) {}
+    /** @param reports those that this host's stand-in has received */
+    record Inherited(
+            Stops stops,
+            List<MigrationNote> migrations,
+            List<Handover> handovers,
+            List<HostInput.ChangesReported> reports) {}
+
+    /** Replaces the stand-in's watch list. Such commands end in the order in which they began. */
+    record Watch(List<AwayChanges.Watched> vms) implements HostCommand<Done> {}
 
     /** @param supervisedNs on the kernel's monotonic clock, which all processes of one boot share */
     record MigrationNote(Migrate order, long supervisedNs) {}
@@ -148,6 +158,8 @@ public sealed interface HostCommand<R> {
     record Connect() implements HostCommand<Long> {}
 
     record Disconnect(long connection) implements HostCommand<Done> {}
+
+    record LookAtImages(LeftImages.Question question) implements HostCommand<LeftImages.Look> {}
 
     record CheckStart(StartStep.Check check) implements HostCommand<Checked> {}
 

@@ -1,7 +1,7 @@
 package io.quorumfence.agent.recovery.core.step;
 
 import io.quorumfence.agent.recovery.core.DiskGuard;
-import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.FirmwareToStart;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.HostRefusal;
@@ -44,6 +44,9 @@ public sealed interface HostInput {
     /** A beat of this host says that about its catalog. */
     record Heard(HostId host, BeatMarks marks) implements HostInput {}
 
+    /** The stand-in of that host has sent these words. */
+    record ChangesReported(HostId host, List<String> words) implements HostInput {}
+
     /** The hypervisor or a probe has news. */
     record VmsChanged() implements HostInput {}
 
@@ -66,8 +69,8 @@ public sealed interface HostInput {
     record StartAsked(VmId vm, boolean incoming, Caller<Admission> caller) implements HostInput {}
 
     /** @param firmware to put in place before a start that is not refused */
-    record Admission(Optional<String> refusal, List<Definition.SealedFile> firmware, String code) {
-        public Admission(Optional<String> refusal, List<Definition.SealedFile> firmware) {
+    record Admission(Optional<String> refusal, FirmwareToStart firmware, String code) {
+        public Admission(Optional<String> refusal, FirmwareToStart firmware) {
             this(refusal, firmware, HostRefusal.DEFINITION_SUPERSEDED.code());
         }
     }

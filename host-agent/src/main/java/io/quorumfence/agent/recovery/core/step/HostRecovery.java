@@ -3,8 +3,10 @@ package io.quorumfence.agent.recovery.core.step;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.StartStep;
 import io.quorumfence.agent.recovery.core.VmLookup;
 import io.quorumfence.agent.recovery.core.step.HostInput.Caller;
+import io.quorumfence.agent.recovery.host.FirmwareToStart;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -15,6 +17,7 @@ import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.InventoryCalls;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -150,6 +154,8 @@ public final class HostRecovery {
             ended.continuation().run();
         } else if (input instanceof HostInput.Heard heard) {
             heard(heard);
+        } else if (input instanceof HostInput.ChangesReported report) {
+            reported(report);
         } else if (input instanceof HostInput.VmsChanged) {
             scans.soon();
         } else if (input instanceof HostInput.Called call) {
@@ -204,6 +210,10 @@ public final class HostRecovery {
         }
     }
 
+    private void reported(HostInput.ChangesReported report) {
+        core.away().reported(report.host(), report.words());
+    }
+
     /** Returns whether this agent keeps the catalog. */
     private boolean enableIf(boolean isWanted) {
         if (isWanted && !isEnabled) {
@@ -211,7 +221,8 @@ public final class HostRecovery {
             agenda.issue(
                     new HostCommand.Inherit(),
                     this::load,
-                    failure -> load(new HostCommand.Inherited(HostCommand.Stops.NONE, List.of(), List.of())));
+                    failure ->
+                            load(new HostCommand.Inherited(HostCommand.Stops.NONE, List.of(), List.of(), List.of())));
         }
         return isEnabled;
     }
@@ -219,9 +230,11 @@ public final class HostRecovery {
     private void load(HostCommand.Inherited inherited) {
         Runnable mark = () -> marks = core.catalog().marks();
         stopping.adopt(inherited.stops());
+        inherited.reports().forEach(this::reported);
         // The beats of this process replace those that had the marks.
         CatalogFiles files = new CatalogFiles(agenda, core);
         files.keep(() -> {
+            core.away().holdAgain();
             mark.run();
             isLoaded = true;
         });
@@ -233,7 +246,10 @@ public final class HostRecovery {
             learnNames();
             scans.prepare();
             refusals.begin();
-            feeds.follow(mark);
+            feeds.follow(() -> {
+                mark.run();
+                scans.fetched();
+            });
             // An old catalog would make an old definition look like its owner's edit.
             agenda.await(this::hasPeersNews, NEWS_WAIT_NS, () -> {
                 scans.begin(mark);
@@ -289,16 +305,50 @@ public final class HostRecovery {
                 asked.caller(),
                 this::hasPeersNews,
                 limitNs,
-                () -> agenda.reply(asked.caller(), admission(asked, agenda.cell())));
+                () -> lookAtImages(
+                        asked,
+                        () -> checkReplicas(
+                                asked,
+                                sights -> agenda.reply(asked.caller(), admission(asked, sights, agenda.cell())))));
     }
 
-    private HostInput.Admission admission(HostInput.StartAsked asked, Scan.Cell cell) {
-        Optional<String> outdated = core.startRefusal(asked.vm(), asked.incoming(), cell);
+    private void checkReplicas(HostInput.StartAsked asked, Consumer<Map<String, Part.Sight>> then) {
+        List<Part> parts = asked.incoming() ? List.of() : core.replicasInQuestion(asked.vm());
+        if (parts.isEmpty()) {
+            then.accept(Map.of());
+        } else {
+            agenda.issue(
+                    new HostCommand.CheckStart(new StartStep.Check(parts, List.of(), Set.of(), Optional.empty())),
+                    found -> then.accept(found.sights()),
+                    agenda.failing(asked.caller()));
+        }
+    }
+
+    private void lookAtImages(HostInput.StartAsked asked, Runnable then) {
+        core.imagesInQuestion(asked.vm())
+                .filter(any -> !asked.incoming())
+                .ifPresentOrElse(
+                        question -> agenda.issue(
+                                new HostCommand.LookAtImages(question),
+                                found -> {
+                                    core.leftImages().answered(question, found);
+                                    then.run();
+                                },
+                                agenda.failing(asked.caller())),
+                        then);
+    }
+
+    private HostInput.Admission admission(
+            HostInput.StartAsked asked, Map<String, Part.Sight> replicas, Scan.Cell cell) {
+        Optional<String> outdated = core.startRefusal(asked.vm(), asked.incoming(), cell)
+                .or(() -> replicas.isEmpty() || cell.ignores(asked.vm())
+                        ? Optional.empty()
+                        : core.replicaRefusal(asked.vm(), replicas));
         if (outdated.isEmpty() && isEnabled && !asked.incoming() && core.staysOffWithCell(asked.vm(), cell)) {
             return new HostInput.Admission(
                     Optional.of("the cell was shut down; power its other hosts on, run qf cell shutdown --cancel,"
                             + " or use qf vm start"),
-                    List.of(),
+                    FirmwareToStart.NONE,
                     RecoveryRefusal.CELL_OFF.code());
         }
         return new HostInput.Admission(outdated, core.firmwareFor(asked.vm(), cell));

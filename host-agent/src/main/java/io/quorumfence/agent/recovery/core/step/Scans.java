@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core.step;
 
+import io.quorumfence.agent.recovery.core.AwayChanges;
 import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Scans the hypervisor after its events and every second or two, and carries out what each scan calls for. */
 final class Scans {
@@ -29,6 +31,7 @@ final class Scans {
     private static final long REST_NS = 50 * Agenda.MILLI;
     private static final long CRASHES_NS = 2 * Agenda.SECOND;
     private static final long RETRY_NS = 10 * Agenda.SECOND;
+    private static final long LOOK_NS = 3 * Agenda.SECOND;
 
     private final Agenda agenda;
     private final RecoveryCore core;
@@ -39,6 +42,9 @@ final class Scans {
     private final Set<HostAction> resting = new HashSet<>();
 
     private long idleNs = IDLE_NS;
+    /** Null until a scan has replaced the list of the last agent, and after a failure to write it. */
+    private @Nullable List<AwayChanges.Watched> watched;
+
     private boolean isPrepared;
     private boolean isWanted;
     /** The numbers of the latest scan that has begun, and of the latest that is in the catalog. */
@@ -169,9 +175,25 @@ final class Scans {
 
     private void scanned(Scan scan) {
         core.scanned(scan, agenda.nowNs).forEach(this::carryOut);
+        leaveWatchList();
         idleNs = IDLE_NS + Math.min(Agenda.SECOND, scan.active().size() / IDLE_VMS * IDLE_STEP_NS);
         written = begun;
         answeredNs = agenda.nowNs;
+    }
+
+    /** A peer has said which of this host's changes it has. */
+    void fetched() {
+        if (watched != null && watched.stream().anyMatch(vm -> vm.ifSame().isPresent())) {
+            leaveWatchList();
+        }
+    }
+
+    private void leaveWatchList() {
+        List<AwayChanges.Watched> now = core.away().watchList();
+        if (!now.equals(watched)) {
+            watched = now;
+            agenda.issue(new HostCommand.Watch(now), done -> {}, why -> watched = null);
+        }
     }
 
     /** Reports crashed VMs while the hypervisor answers no scan. */
@@ -215,6 +237,8 @@ final class Scans {
             once(action, adopt.vm(), "store the definition");
         } else if (action instanceof HostAction.UpdateDisks update) {
             once(action, update.vm(), "update the disks in the definition");
+        } else if (action instanceof HostAction.LookAtImages look) {
+            lookAt(look);
         } else if (action instanceof HostAction.AbortArrival abort) {
             once(action, abort.vm(), "end the migration");
         } else if (action instanceof HostAction.Release release) {
@@ -225,6 +249,24 @@ final class Scans {
                         + discard.mark().from().host() + " has not confirmed its migration and may have run it since");
             }
             once(action, discard.vm(), "discard the migrated copy");
+        }
+    }
+
+    private void lookAt(HostAction.LookAtImages look) {
+        Runnable rest = () -> agenda.after(LOOK_NS, () -> resting.remove(look));
+        if (resting.add(look)) {
+            agenda.issue(
+                    new HostCommand.LookAtImages(look.question()),
+                    found -> {
+                        core.leftImages().answered(look.question(), found);
+                        soon();
+                        rest.run();
+                    },
+                    why -> {
+                        agenda.warn("recovery cannot look at the disks of VM "
+                                + look.question().vm() + ": " + why.why());
+                        rest.run();
+                    });
         }
     }
 

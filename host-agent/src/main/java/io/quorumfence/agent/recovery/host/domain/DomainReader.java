@@ -8,6 +8,7 @@ import io.quorumfence.agent.host.disk.RbdLock;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor.Description;
 import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
+import io.quorumfence.agent.recovery.host.WatchedFile;
 import io.quorumfence.agent.recovery.host.firmware.FileSeal;
 import io.quorumfence.agent.recovery.host.firmware.FirmwareState;
 import io.quorumfence.agent.recovery.host.image.BackupJobs;
@@ -18,8 +19,8 @@ import io.quorumfence.agent.recovery.host.xml.DomainXml;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.wire.Sha256;
-import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public final class DomainReader {
     private static final int XML_SECURE = 1;
     private static final int XML_INACTIVE = 2;
     private static final int XML_MIGRATABLE = 8;
+    private static final Path ROOT = Path.of("/");
 
     /**
      * @param running only this form shows the backing files that libvirt found in the images, and block jobs
@@ -60,6 +62,10 @@ public final class DomainReader {
     private boolean autostart;
     private Optional<Long> usedMiB = Optional.empty();
     private Set<String> backupFiles = Set.of();
+    /** Each is read before libvirt is asked, so that a change in between counts as one that the answer lacks. */
+    private List<WatchedFile> storedFiles = List.of();
+
+    private List<WatchedFile> runFiles = List.of();
 
     public DomainReader(FileSeal seal) {
         firmware = new FirmwareState(seal);
@@ -95,7 +101,9 @@ public final class DomainReader {
     }
 
     public void readStored(Domain domain, boolean isActive) throws LibvirtException, IOException {
+        WatchedFile file = WatchedFiles.definition(ROOT, domain.getName());
         String xml = storedXml(domain);
+        storedFiles = xml.isEmpty() ? List.of() : List.of(file);
         autostart = !xml.isEmpty() && domain.getAutostart();
         boolean isSaved = !xml.isEmpty() && !isActive && domain.hasManagedSaveImage() == 1;
         if (xml.isEmpty()) {
@@ -108,22 +116,15 @@ public final class DomainReader {
             variables = FirmwareState.variables(definition);
 
             String name = domain.getName();
-            stored = Optional.of(new Stored(
-                    name, digest(xml), DiskXml.written(definition), isSaved, autostart, isDefinedAnew(name)));
+            stored = Optional.of(new Stored(name, digest(xml), DiskXml.written(definition), isSaved, autostart));
         }
         persistent = xml;
-    }
-
-    /** libvirt writes its pid file when it starts. A missing file, or a date in the future, shows nothing. */
-    private static boolean isDefinedAnew(String name) {
-        long startedMs = new File("/run/libvirt/qemu/driver.pid").lastModified();
-        long writtenMs = new File("/etc/libvirt/qemu", name + ".xml").lastModified();
-        return 0 < startedMs && startedMs < writtenMs && writtenMs <= System.currentTimeMillis();
     }
 
     /** Call {@link #readStored} first. */
     public void readDescription(Domain domain, HostVms.Vm vm, Mounts mounts) throws LibvirtException, IOException {
         boolean isActive = vm.isActive();
+        runFiles = isActive ? WatchedFiles.run(ROOT, vm.name()) : List.of();
         backupFiles = isActive ? BackupJobs.files(domain) : Set.of();
         Texts texts = isActive
                 ? new Texts(vm.xml(), liveXml(domain), persistent, Snapshots.names(domain))
@@ -184,7 +185,10 @@ public final class DomainReader {
                     List.copyOf(parts),
                     stored.map(Stored::digest).orElse(""),
                     known.job,
-                    backupFiles);
+                    backupFiles,
+                    Stream.of(storedFiles, runFiles, firmware.watched(state.files()))
+                            .flatMap(List::stream)
+                            .toList());
         });
     }
 

@@ -50,9 +50,10 @@ public record DomainStart(LibvirtClient connection, Backups backups, FirmwareHom
             if (defines) {
                 connection.domainDefineXML(definition.persistent()).free();
             }
-            firmware.put(installed, launch.vm(), definition.extrasOrNone().firmware(), launch.keepsFirmware());
-            DeadLockHolders holders = launch.followsFailure()
-                    ? DeadLockHolders.evict(connection, definition.live(), launch.keepsFirmware())
+            firmware.put(installed, launch.vm(), definition.extrasOrNone().firmware(), launch.firmware());
+            DeadLockHolders holders = launch.lastEnd() != Hypervisor.LastEnd.STOP
+                    ? DeadLockHolders.evict(
+                            connection, definition.live(), launch.lastEnd() == Hypervisor.LastEnd.FAILURE_HERE)
                     : new DeadLockHolders(List.of(), 0);
             try {
                 return create(DomainXml.without(definition.live(), launch.ejected()), definition.paused());
@@ -80,7 +81,7 @@ public record DomainStart(LibvirtClient connection, Backups backups, FirmwareHom
             if (defines) {
                 connection.domainDefineXML(launch.definition().persistent()).free();
             }
-            firmware.put(installed, vm, extras.firmware(), launch.keepsFirmware());
+            firmware.put(installed, vm, extras.firmware(), launch.firmware());
             List<String> refused = connection
                     .with(vm, domain -> restore(domain, extras))
                     .orElseThrow(() -> new IOException("the VM was just undefined"));

@@ -2,8 +2,13 @@ package io.quorumfence.agent.recovery.host.firmware;
 
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
+import io.quorumfence.agent.recovery.host.LocalFirmware;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -13,20 +18,39 @@ import java.util.Map;
  * @param variables the file of UEFI variables of each domain here; thread-safe
  */
 public record FirmwareHome(FileSeal seal, Map<VmId, String> variables) {
-    public void put(FirmwareInstall install, VmId vm, List<SealedFile> files, boolean keepsExisting)
-            throws IOException {
+    public void put(FirmwareInstall install, VmId vm, List<SealedFile> files, LocalFirmware local) throws IOException {
+        List<SealedFile> lacked = new ArrayList<>();
         for (SealedFile file : files) {
+            if (!isInPlace(file, local)) {
+                lacked.add(file);
+            }
+        }
+        for (SealedFile file : lacked) {
             // A renamed VM keeps the file of its old name, which a newer VM may have here.
             for (Map.Entry<VmId, String> other : variables.entrySet()) {
-                if (!keepsExisting
-                        && !other.getKey().equals(vm)
-                        && other.getValue().equals(file.path())) {
+                if (!other.getKey().equals(vm) && other.getValue().equals(file.path())) {
                     throw new IOException(file.path() + " holds the UEFI variables of VM " + other.getKey());
                 }
             }
         }
-        if (!files.isEmpty()) {
-            install.put(files, seal, Identities.read(), keepsExisting);
+        if (!lacked.isEmpty()) {
+            install.put(lacked, seal, Identities.read());
         }
+    }
+
+    private boolean isInPlace(SealedFile wanted, LocalFirmware local) throws IOException {
+        Path file = Path.of(wanted.path());
+        if (!Files.exists(file)
+                || (!local.continuesCatalog() && Identities.read().isShared(wanted.path()))) {
+            return false;
+        }
+        if (local.continuesCatalog()) {
+            try (InputStream content = Files.newInputStream(file)) {
+                if (local.wins(seal.seal(wanted.path(), content))) {
+                    return true;
+                }
+            }
+        }
+        return seal.matches(wanted, file);
     }
 }

@@ -21,15 +21,11 @@ public final class FirmwareInstall {
     private final List<Path> added = new ArrayList<>();
     private final List<Path> replaced = new ArrayList<>();
 
-    /** @param keepsExisting this host's own files are at least as new */
-    public void put(List<SealedFile> files, FileSeal seal, Identities identities, boolean keepsExisting)
-            throws IOException {
+    public void put(List<SealedFile> files, FileSeal seal, Identities identities) throws IOException {
         for (SealedFile sealed : files) {
             Path file = Path.of(sealed.path());
             boolean exists = Files.exists(file);
-            if (exists && keepsExisting) {
-                continue;
-            }
+
             if (exists && identities.isShared(sealed.path())) {
                 throw new IOException(file + " is on shared storage here, but the VM had its own copy on its host");
             }

@@ -5,6 +5,7 @@ import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.WatchedFile;
 import io.quorumfence.agent.recovery.host.Xml;
 import io.quorumfence.agent.recovery.host.xml.DiskXml;
 import io.quorumfence.agent.recovery.host.xml.DomainXml;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +37,7 @@ public final class FirmwareState {
      */
     public record Reading(List<SealedFile> files, List<Part> parts) {}
 
-    private record Copy(FileTime modified, SealedFile sealed) {}
+    private record Copy(FileTime modified, boolean isSettled, SealedFile sealed) {}
 
     private final FileSeal seal;
     private final Map<Path, Copy> copies = new HashMap<>();
@@ -105,6 +107,15 @@ public final class FirmwareState {
         return new Reading(files, parts);
     }
 
+    /** The dates of the files from which these copies were made. */
+    public List<WatchedFile> watched(List<SealedFile> files) {
+        return files.stream()
+                .flatMap(file -> Stream.ofNullable(copies.get(Path.of(file.path()))))
+                .map(copy -> new WatchedFile(
+                        WatchedFile.Kind.FIRMWARE, copy.modified.to(TimeUnit.NANOSECONDS), copy.sealed.path()))
+                .toList();
+    }
+
     /** Without the files that cannot be read. libvirt deletes the TPM state of a transient VM when that ends. */
     public List<SealedFile> readAgain(List<SealedFile> files) {
         List<SealedFile> now = new ArrayList<>();
@@ -137,7 +148,7 @@ public final class FirmwareState {
     private SealedFile copy(Path file) throws IOException {
         FileTime modified = Files.getLastModifiedTime(file);
         Copy known = copies.get(file);
-        if (known != null && known.modified.equals(modified)) {
+        if (known != null && known.isSettled && known.modified.equals(modified)) {
             return known.sealed;
         }
         for (int reads = 1; reads < READS_MAX; reads++) {
@@ -148,7 +159,7 @@ public final class FirmwareState {
             if (seal.matches(sealed, file)) {
                 // A write within the same tick of the file's clock would not change its time.
                 boolean isSettled = Math.abs(System.currentTimeMillis() - modified.toMillis()) > 100;
-                copies.put(file, new Copy(isSettled ? modified : FileTime.fromMillis(0), sealed));
+                copies.put(file, new Copy(modified, isSettled, sealed));
                 return sealed;
             }
         }

@@ -91,7 +91,7 @@ public final class Qcow2 {
     }
 
     /** True only if its L1 table can be read and maps no cluster. Blocks for as long as the file system does. */
-    static boolean isEmpty(Path image) {
+    public static boolean isEmpty(Path image) {
         List<byte[]> read = new ArrayList<>();
         try {
             readHeads(List.of(image), TABLES, (file, head) -> read.add(head.orElse(new byte[0])));

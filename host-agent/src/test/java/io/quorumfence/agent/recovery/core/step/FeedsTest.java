@@ -41,7 +41,9 @@ class FeedsTest {
     private void feed(Catalog.Changes changes) {
         step(new HostInput.Started());
         end(HostCommand.FindCatalog.class, true);
-        end(HostCommand.Inherit.class, new HostCommand.Inherited(HostCommand.Stops.NONE, List.of(), List.of()));
+        end(
+                HostCommand.Inherit.class,
+                new HostCommand.Inherited(HostCommand.Stops.NONE, List.of(), List.of(), List.of()));
         end(HostCommand.ListCatalog.class, List.of());
         end(HostCommand.FetchChanges.class, new RecoveryCalls.Feed(new RecoveryCalls.Cursor("peer", 1), changes));
     }

@@ -45,7 +45,9 @@ class HostRecoveryTest {
         core.catalog().merge(Bundle.of(List.of(new Bundle.Vm(entry, new Definition("<domain/>", "", false)))));
         step(new HostInput.Started());
         end(HostCommand.FindCatalog.class, true);
-        end(HostCommand.Inherit.class, new HostCommand.Inherited(HostCommand.Stops.NONE, List.of(), List.of()));
+        end(
+                HostCommand.Inherit.class,
+                new HostCommand.Inherited(HostCommand.Stops.NONE, List.of(), List.of(), List.of()));
         end(HostCommand.ListCatalog.class, List.of());
         end(HostCommand.ListVms.class, new HostCommand.Listing(Map.of(), Map.of()));
         pass(10);
