@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Backs up libvirt's definitions and the agent's catalog on a lab host, or puts them back. The journal stays, because
-# the lab judges by it.
+# Backs up libvirt's definitions and firmware state and the agent's catalog on a lab host, or puts them back. The
+# journal stays, because the lab judges by it.
 #
 #   host-backup.sh take
 #   host-backup.sh order [without-catalog]   asks for one restore
@@ -8,10 +8,14 @@
 set -euo pipefail
 test -d /run/qf-lab
 catalog=var/lib/quorumfence/vm-catalog
-parts=(etc/libvirt/qemu var/lib/libvirt/qemu/snapshot "$catalog")
+parts=(etc/libvirt/qemu var/lib/libvirt/qemu/snapshot var/lib/libvirt/qemu/nvram var/lib/libvirt/swtpm "$catalog")
 cd /
 case $1 in
-  take) tar cf /qf/vm/host.tar "${parts[@]}" ;;
+  take)
+    mkdir -p "${parts[@]}"
+    # 1 says that a file has changed meanwhile.
+    tar cf /qf/vm/host.tar "${parts[@]}" || [ $? = 1 ]
+    ;;
   order) echo "${2:-}" >/qf/vm/restore ;;
   restore)
     [ -e /qf/vm/restore ] || exit 0

@@ -25,6 +25,7 @@ final class Verbs {
         NetworkVerbs.addTo(verbs);
         StorageVerbs.addTo(verbs);
         SnapshotVerbs.addTo(verbs);
+        StateVerbs.addTo(verbs);
         ProgramVerbs.addTo(verbs);
         StrainVerbs.addTo(verbs);
         VmVerbs.addTo(verbs);
