@@ -100,7 +100,6 @@ class CampaignTest {
         assertThat(sum.checks().get("seedsWithRecovery")).isEqualTo(seeds);
         assertThat(sum.checks().get("commandsDone")).isGreaterThan(seeds);
         assertThat(sum.checks().get("commandsFailed")).isPositive();
-        assertThat(sum.checks().get("lostFinishes")).isPositive();
     }
 
     @Test

@@ -71,7 +71,7 @@ final class MigrationMutants {
                 // The rule of 0.6: libvirt resumes the guest on the destination when it takes Finish.
                 Mutant.of("guest-arrives-running", "MIGRATION")
                         .model("SimMove.java", "ordered.isFinished = true;", ARRIVES_RUNNING)
-                        .bySeeds(40),
+                        .shownBy("finish-answer-is-reset"),
                 agent(
                                 "failed-migration-releases",
                                 "SwitchOver",

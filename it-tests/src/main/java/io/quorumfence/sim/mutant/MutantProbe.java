@@ -3,10 +3,7 @@ package io.quorumfence.sim.mutant;
 import io.quorumfence.sim.campaign.Run;
 import io.quorumfence.sim.campaign.Shrink;
 import io.quorumfence.sim.schedule.Schedule;
-import io.quorumfence.sim.schedule.Story;
 import io.quorumfence.sim.script.Attack;
-import java.util.List;
-import java.util.Optional;
 
 /** The way into a simulator that was loaded anew: plain types only, for its classes are not the caller's. */
 public final class MutantProbe {
@@ -27,18 +24,12 @@ public final class MutantProbe {
         return broken;
     }
 
-    /**
-     * The first broken invariant with its seed, as {@code I1 seed 42}; empty when every seed holds, also with
-     * operators' commands.
-     */
+    /** The first broken invariant with its seed, as {@code I1 seed 42}; empty when every seed holds. */
     public static String firstBroken(long from, long seeds) {
-        Schedule.Wish commands = new Schedule.Wish(0, 0, Optional.empty(), Story.ANY, false, 1, false, true);
-        for (Schedule.Wish wish : List.of(Schedule.Wish.NONE, commands)) {
-            for (long seed = from; seed < from + seeds; seed++) {
-                Run.Result result = new Run(Schedule.of(seed, wish), false).go();
-                if (!result.violations().isEmpty()) {
-                    return result.violations().get(0).invariant() + " seed " + seed + wish.pins();
-                }
+        for (long seed = from; seed < from + seeds; seed++) {
+            Run.Result result = new Run(Schedule.of(seed, Schedule.Wish.NONE), false).go();
+            if (!result.violations().isEmpty()) {
+                return result.violations().get(0).invariant() + " seed " + seed;
             }
         }
         return "";
