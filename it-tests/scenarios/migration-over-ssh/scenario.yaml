@@ -8,7 +8,10 @@ steps:
   - shell:
       on: h1
       run: printf '%s\n' 'IdentityFile /etc/ssh/root.key' 'StrictHostKeyChecking no' 'UserKnownHostsFile /dev/null' >/etc/ssh/ssh_config
-  - shell: {on: h2, run: "cat /qf/vm/root.key.pub >>/etc/ssh/authorized_keys", within: 10s}
+  - shell:
+      on: h2
+      run: key=$(cat /qf/vm/root.key.pub) && echo "command=\"virt-ssh-helper qemu:///system\",restrict $key" >>/etc/ssh/authorized_keys
+      within: 10s
   - shell:
       on: h2
       run: nft 'add table inet plain; add chain inet plain in { type filter hook input priority 0; }; add rule inet plain in tcp dport 49152-49215 tcp flags syn reject'
