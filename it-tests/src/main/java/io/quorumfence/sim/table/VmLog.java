@@ -92,7 +92,10 @@ final class VmLog {
         long nowNs = cell.time.nowNs();
         Optional<SimHost> now = hostOf(vm);
         changes += now.equals(before) ? 0 : 1;
-        if (now.isEmpty() && before.isPresent() && !hit.remove(vm) && !mayEnd(vm, before.get())) {
+        // In a switch-over the guest is paused, and not stopped.
+        boolean switches =
+                now.isEmpty() && !hit.contains(vm) && cell.hosts().stream().anyMatch(host -> host.vms.isArriving(vm));
+        if (now.isEmpty() && !switches && before.isPresent() && !hit.remove(vm) && !mayEnd(vm, before.get())) {
             harms.add(Harm.STOPPED);
         }
         if (now.isPresent() && (wishes.get(vm) == Wish.STOPPED || lacksEdit(vm, now.get()))) {
@@ -107,7 +110,7 @@ final class VmLog {
         } else if (downSinceNs.containsKey(vm) && nowNs - downSinceNs.remove(vm) > LATE_NS) {
             harms.add(Harm.LATE);
         }
-        return now;
+        return switches ? before : now;
     }
 
     private Optional<SimHost> hostOf(VmId vm) {

@@ -36,11 +36,13 @@ public final class AwayChanges {
     private final HostId self;
     private final List<HostId> peers;
     private final HostCatalog catalog;
+    private final GuestStops stops;
     private final Map<VmId, List<WatchedFile>> files = new TreeMap<>();
     /** The stamp or revision below which each is outdated. */
     private final Map<Subject, Long> reported = new LinkedHashMap<>();
 
-    AwayChanges(HostId self, List<HostId> peers, HostCatalog catalog) {
+    AwayChanges(HostId self, List<HostId> peers, HostCatalog catalog, GuestStops stops) {
+        this.stops = stops;
         this.self = self;
         this.peers = peers;
         this.catalog = catalog;
@@ -89,7 +91,12 @@ public final class AwayChanges {
                         vm,
                         Optional.of(vm + ".run." + entry.stamp()).filter(any -> isUnfetched),
                         vm + ".run." + (entry.stamp() + HostCatalog.STEP),
-                        seen));
+                        stops.restarts(vm) ? withoutEnd(seen) : seen));
+    }
+
+    /** The end of a guest that recovery has asked to shut down is no change by its owner. */
+    private static List<WatchedFile> withoutEnd(List<WatchedFile> seen) {
+        return seen.stream().filter(file -> file.kind() != WatchedFile.Kind.LOG).toList();
     }
 
     /** A VM that has just migrated still has the description of its source. */

@@ -147,6 +147,12 @@ public final class GuestStops {
         return stop != null && stop.order.plan() == null;
     }
 
+    /** Whether recovery has asked the guest to shut down, and means to start it again. */
+    boolean restarts(VmId vm) {
+        Pending stop = jobs.stopping.get(vm);
+        return stop != null && stop.order.plan() != null && !stop.isWithdrawn();
+    }
+
     /** Whether the step takes one of the few turns. A call to a qemu that does not answer would keep it for good. */
     public boolean takesTurn(Step step) {
         return step.means == StopMeans.DESTROY || !jobs.stuck.contains(step.vm);

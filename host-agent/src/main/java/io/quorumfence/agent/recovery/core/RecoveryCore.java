@@ -90,7 +90,7 @@ public final class RecoveryCore {
         mover = new VmMover(catalog, tracker, jobs, checks, shutdown);
         guests = new Guests(self, catalog, tracker, jobs);
         qemus = new Qemus(self, jobs);
-        away = new AwayChanges(self, this.peers, catalog);
+        away = new AwayChanges(self, this.peers, catalog, stops);
     }
 
     public StopCalls.Boot boot() {
