@@ -135,15 +135,19 @@ public final class SimDomains implements VmEvents {
         if (host.vms.isActive(vm) && live.containsKey(vm)) {
             files.add(new WatchedFile(
                     WatchedFile.Kind.STATUS, hasJob(vm) ? 1 : 0, live.get(vm).text()));
+            files.add(new WatchedFile(WatchedFile.Kind.LOG, 0, ""));
         }
         return files;
     }
 
     /** As {@code stand_in_changes.c} judges it. */
     boolean hasChanged(VmId vm, WatchedFile seen) {
-        return seen.kind() == WatchedFile.Kind.STATUS && !host.vms.isActive(vm)
-                ? host.vms.endOf(vm) == VmEntry.State.STOPPED && !movedAway.contains(vm)
-                : !files(vm).contains(seen);
+        return switch (seen.kind()) {
+            case LOG ->
+                !host.vms.isActive(vm) && host.vms.endOf(vm) == VmEntry.State.STOPPED && !movedAway.contains(vm);
+            case STATUS -> host.vms.isActive(vm) && !files(vm).contains(seen);
+            case DEFINITION, FIRMWARE -> !files(vm).contains(seen);
+        };
     }
 
     /** After a boot, libvirt starts the VMs that are marked for it. */
