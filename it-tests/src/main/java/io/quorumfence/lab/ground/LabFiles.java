@@ -151,6 +151,9 @@ final class LabFiles {
         Files.createSymbolicLink(
                 hooks.resolve("qemu"),
                 checkout.firstBuildOf(plan).hostPrograms().toAbsolutePath().resolve("qf-hook"));
+        CellKeys.secret(
+                disk(host, "var-lib-quorumfence").resolve("hook"),
+                "mode=off\nsocket=/run/quorumfence/hook.sock\nrun=/run/quorumfence\ndeadline-ms=15000\n");
     }
 
     /** Siblings may run one program here, the fence helper, and nothing else. */
