@@ -17,6 +17,7 @@ steps:
       run: nft 'add table inet plain; add chain inet plain in { type filter hook input priority 0; }; add rule inet plain in tcp dport 49152-49215 tcp flags syn reject'
   - shell: {on: h1, run: "virsh -c 'qemu+ssh://10.77.1.2/system?no_tty=1' list", within: 30s}
   - await-recovery: {vm: v1, is: running, on: h1}
+  - dirty-memory: {vm: v1, mib: 8, mib-per-second: 5}
   - qf: {say: host drain h1, mentions: [DRAINED], within: 20s}
   - await: {writing: {vm: v1, on: h2}}
 expect:
