@@ -84,6 +84,8 @@ public final class Planner {
     /** The hosts whose latest report was {@link RecoveryCalls.Feed#isTooOld too old}. They count as silent. */
     private final Set<HostId> tooOld = new TreeSet<>();
 
+    private final Handovers handovers = new Handovers();
+
     /** Recovery waits for the pages of the others as long as they come. */
     private final Set<HostId> readWhole = new HashSet<>();
 
@@ -121,6 +123,7 @@ public final class Planner {
                 .toList();
         catalog.merge(report.feed().changes());
         entries.forEach(this::mergeBehindEnd);
+        entries.forEach(entry -> catalog.vm(entry.vm()).ifPresent(handovers::note));
         Stream.concat(before.stream(), entries.stream()).forEach(this::mergeEndBehindEdit);
         lostRuns.reported(host, report.feed().changes(), catalog);
         stops.reported(host, report.stops(), nowNs);
@@ -330,7 +333,8 @@ public final class Planner {
         return () -> {
             Catalog copy = new Catalog();
             copy.merge(all);
-            return new Balancer(new Pass(settings, copy, facts, findings, new Confirmations(), Set.of(), events, nowNs))
+            return new Balancer(
+                            new Pass(settings, copy, facts, findings, new Confirmations(), any -> false, events, nowNs))
                     .plan();
         };
     }
@@ -448,7 +452,7 @@ public final class Planner {
     }
 
     private Pass pass(CellFacts facts, long nowNs) {
-        return new Pass(settings, catalog, facts, reports, confirmations, tooOld, recent, nowNs);
+        return new Pass(settings, catalog, facts, reports, confirmations, this::isUnheard, recent, nowNs);
     }
 
     Pass passWithMigrations(CellFacts facts, long nowNs) {
@@ -466,7 +470,16 @@ public final class Planner {
     }
 
     private Holds holds() {
-        return new Holds(catalog, reports, confirmations, tooOld);
+        return new Holds(catalog, reports, confirmations, this::isUnheard);
+    }
+
+    /** Nobody takes the changes of an agent that is too old. An operator's force is a new run by another host. */
+    private boolean isUnheard(VmEntry entry) {
+        HostId host = entry.at().host();
+        return tooOld.contains(host)
+                && (handovers.has(entry)
+                        || catalog.latestChange(entry.vm()).stream()
+                                .allMatch(change -> change.by().equals(host)));
     }
 
     private VmOutlook atRest(Pass pass, VmEntry entry) {

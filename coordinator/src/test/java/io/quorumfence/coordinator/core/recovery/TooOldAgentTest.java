@@ -66,7 +66,22 @@ class TooOldAgentTest {
 
     @Test
     void leavesItsVmsHeldUntilAnOperatorForcesThem() {
-        VmEntry vm = rig.vm(H1);
+        staysHeldUntilForced(rig.vm(H1));
+    }
+
+    @Test
+    void leavesAVmHeldThatHasMigratedToIt() {
+        VmEntry there = rig.vm(H1);
+        VmEntry vm = there.handedOver(H1, there.at().bootId());
+        rig.catalog.merge(vm);
+        rig.catalog.merge(new Catalog.Sync(
+                List.of(new Catalog.Change(vm.vm(), vm.run(), 0, H2)),
+                List.of(new Catalog.Progress(H2, vm.run())),
+                List.of()));
+        staysHeldUntilForced(vm);
+    }
+
+    private void staysHeldUntilForced(VmEntry vm) {
         reportAsOld(H1);
         rig.run(1);
         lose(H1);

@@ -13,17 +13,21 @@ import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /** The one place that decides whether a VM's catalog entry may be too old to start it from. */
 public final class Holds {
     private final Catalog catalog;
     private final Map<HostId, HostFindings> reports;
     private final Confirmations confirmations;
-    private final Set<HostId> tooOld;
+    private final Predicate<VmEntry> isUnheard;
 
-    public Holds(Catalog catalog, Map<HostId, HostFindings> reports, Confirmations confirmations, Set<HostId> tooOld) {
-        this.tooOld = tooOld;
+    public Holds(
+            Catalog catalog,
+            Map<HostId, HostFindings> reports,
+            Confirmations confirmations,
+            Predicate<VmEntry> isUnheard) {
+        this.isUnheard = isUnheard;
         this.catalog = catalog;
         this.reports = reports;
         this.confirmations = confirmations;
@@ -39,12 +43,9 @@ public final class Holds {
                 .or(() -> known);
     }
 
-    /** Nobody takes the changes of an agent that is too old. An operator's force is a change by another host. */
     private Optional<Machine.Hold> unheard(VmEntry entry) {
         HostId host = entry.at().host();
-        return tooOld.contains(host)
-                        && catalog.latestChange(entry.vm()).stream()
-                                .allMatch(change -> change.by().equals(host))
+        return isUnheard.test(entry)
                 ? Optional.of(new Machine.Hold(
                         Machine.Hold.BEHIND, "the agent of " + host + " is too old to tell the cell of changes"))
                 : Optional.empty();

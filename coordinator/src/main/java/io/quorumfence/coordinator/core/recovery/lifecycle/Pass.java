@@ -84,11 +84,11 @@ public final class Pass {
             CellFacts facts,
             Map<HostId, HostFindings> reports,
             Confirmations confirmations,
-            Set<HostId> tooOld,
+            Predicate<VmEntry> isUnheard,
             RecentEvents recent,
             long nowNs) {
         this.confirmations = confirmations;
-        holds = new Holds(catalog, reports, confirmations, tooOld);
+        holds = new Holds(catalog, reports, confirmations, isUnheard);
         this.settings = settings;
         this.catalog = catalog;
         this.facts = facts;
