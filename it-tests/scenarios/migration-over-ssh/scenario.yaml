@@ -1,4 +1,4 @@
-tier: nightly
+tier: extended
 hosts: 2
 recovery: {mode: restart, migrationTransport: ssh, returnVms: never}
 settings: {hook: {mode: enforce}}
@@ -19,7 +19,8 @@ steps:
   - await-recovery: {vm: v1, is: running, on: h1}
   - dirty-memory: {vm: v1, mib: 8, mib-per-second: 5}
   - qf: {say: host drain h1, mentions: [DRAINED], within: 20s}
-  - await: {writing: {vm: v1, on: h2}}
+  - await-recovery: {vm: v1, is: running, on: h2}
+  - sole-writer: {vm: v1, on: h2}
 expect:
   resets: none
   self-fenced: none
