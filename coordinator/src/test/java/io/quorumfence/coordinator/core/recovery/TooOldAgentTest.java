@@ -71,7 +71,7 @@ class TooOldAgentTest {
 
     @Test
     void leavesAVmHeldThatHasMigratedToIt() {
-        VmEntry there = rig.vm(H1);
+        VmEntry there = rig.machine(H2);
         VmEntry vm = there.handedOver(H1, there.at().bootId());
         rig.catalog.merge(vm);
         rig.catalog.merge(new Catalog.Sync(
@@ -87,6 +87,7 @@ class TooOldAgentTest {
         lose(H1);
         assertThat(rig.asks(30)).isEmpty();
         assertThat(rig.outlook(vm).code()).isEqualTo("catalog-behind");
+        assertThat(rig.outlook(vm).detail()).contains("Boot h1");
 
         long forced = vm.run() + 1;
         rig.catalog.merge(vm.numbered(forced, 0));

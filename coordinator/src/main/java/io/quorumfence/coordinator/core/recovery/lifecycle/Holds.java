@@ -89,7 +89,9 @@ public final class Holds {
         };
         return Remedies.filled(
                 RecoveryRefusal.DEFINITIONS_DIFFER.is(hold.code()) ? StoredDoubt.CHOICE : remedy,
-                catalog.isBehind(entry.vm()).or(() -> omittedForAgents(entry)).orElse(entry.home()),
+                catalog.isBehind(entry.vm())
+                        .or(() -> omittedForAgents(entry))
+                        .orElse(isUnheard.test(entry) ? entry.at().host() : entry.home()),
                 List.of(new VmRef(entry.vm().toString(), entry.profile().name())));
     }
 }
