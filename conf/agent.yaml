@@ -69,6 +69,8 @@ selfFence:
   # stop-vms         stop the protected VMs and keep the host up; if a VM survives, the watchdog resets the host (default)
   # freeze           pause all VMs behind a packet filter, and resume them if no peer has taken them over; otherwise
   #                  reset the host. Needs a watchdog and storage over IP; see docs/reference/freeze.md.
+  # freeze-or-stop   the same, but a host that cannot freeze is no fault.
+  #                  qf cell init gives it to a new cell with one network.
   # reboot           reset the host
   # graceful-reboot  shut down in order; the watchdog resets the host if that takes longer than deadlines.act
   # restart-agent    restart the agent and libvirtd; the VMs keep running
@@ -84,11 +86,11 @@ selfFence:
   # With scope lost-storage: how long that must last, deadlines.self to 24h. Too low: VMs move for a passing fault.
   # Too high: they are without their disk that long. Default: 3m.
   # lostAfter: 3m
-  # What happens when requests to the disks of all VMs of this host hang, instead of failing.
-  # alert  the VMs stay until you run `qf host fence` (default)
-  # reset  with scope lost-storage: if other hosts could take all the VMs for lostAfter, this host resets itself, so
-  #        that they can start there. See docs/reference/vm-health.md.
-  hangingDisks: alert
+  # With scope lost-storage: what happens when requests to a VM's disk hang on this host only, instead of failing.
+  # reset  the VMs that work migrate away. After lostAfter this host resets itself, so that the others can start
+  #        elsewhere. See docs/reference/vm-health.md. (default)
+  # alert  the VMs stay until you run `qf host fence`
+  # hangingDisks: reset
   # on or off. With off, this host never fences itself, so it is never proven stopped by time; peers still fence it by
   # other methods. `qf cell disarm` has the same effect. An armed host stays armed until most hosts and most storages
   # have the change. Default: on.

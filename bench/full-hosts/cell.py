@@ -95,6 +95,9 @@ class Cell:
     def get(self, path: str, coordinator: str = "coord1") -> Any:
         port = read(self.lab / coordinator / "relay.port").strip()
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        token = self.lab / "read.token"
+        if token.exists():  # The lab of release 0.6 has none.
+            opener.addheaders = [("Authorization", f"Bearer {read(token).strip()}")]
         with opener.open(f"http://127.0.0.1:{port}{path}", timeout=10) as answer:
             return json.load(answer)
 

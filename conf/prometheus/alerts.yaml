@@ -5,22 +5,8 @@
 groups:
   - name: quorumfence-agent
     rules:
-      - alert: QuorumfenceLeaseHalfUsed
-        expr: quorumfence_lease_used_ratio >= 0.5 and quorumfence_lease_used_ratio < 0.75
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} has not renewed its lease for half of the lease time"
-          description: "When the lease expires, selfFence.action runs. qf status shows when, and whether storage or network renewed it last."
-
-      - alert: QuorumfenceLeaseNearlyUsed
-        expr: quorumfence_lease_used_ratio >= 0.75 and quorumfence_lease_used_ratio < 1
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.instance }} has not renewed its lease for three quarters of the lease time"
-          description: "Restore its path to a majority of the quorum storages or of the hosts now."
-
       - alert: QuorumfenceKeeperLate
-        expr: quorumfence_keeper_gap_worst_seconds > quorumfence_watchdog_timeout_seconds / 2 and quorumfence_watchdog_open == 1
+        expr: quorumfence_keeper_gap_worst_seconds > quorumfence_watchdog_timeout_seconds / 2 and quorumfence_watchdog_timeout_seconds > 0
         labels: {severity: warning}
         annotations:
           summary: "The keeper of {{ $labels.instance }} once fed the watchdog {{ $value }} s late"
@@ -34,53 +20,17 @@ groups:
           summary: "{{ $labels.instance }}: the agent's metrics cannot be read"
           description: "The host may still be running. qf hosts shows which peers see it. Restart the agent if it is down."
 
+      # A dead host stays suspected after its VMs are back, and a VM that blocks a drain still runs. The findings tell
+      # these cases apart, so their rules take over while a coordinator of the cell is scraped.
       - alert: QuorumfenceAgentAlert
-        expr: quorumfence_alert == 1
+        expr: >
+          quorumfence_alert == 1
+          unless (quorumfence_alert{code=~"host-suspected|recovery-blocked|recovery-held"} and on (cell) quorumfence_verdict)
         for: 10s
-        labels: {severity: warning}
+        labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
           summary: "{{ $labels.instance }} raises the alert {{ $labels.code }}"
           description: "qf status shows the remedy. docs/reference/runbooks.md has a runbook for each code."
-
-      - alert: QuorumfenceAlertUndelivered
-        expr: increase(quorumfence_alerts_failed_total[15m]) > 0
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }}: the agent could not deliver an alert"
-          description: "Its webhook or its command did not accept it. qf status shows the alert and the cause."
-
-      # The lease lasts 10 s and is renewed every second, so less than half of it means that storage and network both stall.
-      - alert: QuorumfenceLeaseRunsOut
-        expr: quorumfence_lease_remaining_seconds > 0 and quorumfence_lease_remaining_seconds < 5
-        for: 5s
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.instance }}: the lease expires in {{ $value }} s"
-          description: "Neither a storage majority nor a host majority answers. When the lease expires, the host stops its protected VMs."
-
-      - alert: QuorumfenceLeaseEnded
-        expr: quorumfence_lease_remaining_seconds == 0
-        for: 15s
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.instance }} has no lease"
-          description: "It starts no protected VM and runs its selfFence.action. It rejoins once its VMs are stopped and the storages answer."
-
-      - alert: QuorumfenceHostSuspected
-        expr: quorumfence_suspects > 0
-        for: 3s
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.instance }} suspects {{ $value }} hosts"
-          description: "It sees no heartbeat from them on any storage or network. qf status shows the failover."
-
-      - alert: QuorumfenceStorageStale
-        expr: quorumfence_storage_age_seconds > 5
-        for: 5s
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }}: quorum storage {{ $labels.storage }} has not answered for {{ $value }} s"
-          description: "Repair the storage or its path. VMs keep running while a majority of the storages or of the hosts answers."
 
       - alert: QuorumfenceStorageSlow
         expr: quorumfence_storage_latency_seconds > 1
@@ -89,14 +39,6 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: a heartbeat on storage {{ $labels.storage }} takes {{ $value }} s"
           description: "Slow storage delays failovers and starts. qf status shows the failover time to expect."
-
-      - alert: QuorumfenceNoDatagrams
-        expr: sum by (instance, plane) (rate(quorumfence_datagrams_received_total[1m])) == 0
-        for: 1m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} hears no peer on network {{ $labels.plane }}"
-          description: "Check the link and the UDP port. The other networks and the storages still carry its heartbeats."
 
       # The cause may be a wrong key, another cell or another version.
       - alert: QuorumfenceDatagramsDropped
@@ -134,12 +76,20 @@ groups:
           description: "Restart it. VMs keep running, but a failover needs a coordinator of the cell."
 
       - alert: QuorumfenceCellAlert
-        expr: max by (cell, code) (quorumfence_cell_alert) == 1
-        for: 30s
-        labels: {severity: warning}
+        expr: max by (cell, code, severity) (quorumfence_cell_alert) == 1
+        for: 10s
+        labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
           summary: "A coordinator of cell {{ $labels.cell }} raises the alert {{ $labels.code }}"
           description: "qf status shows the details and the remedy."
+
+      # Critical until the host's VMs are back, and a warning from then until the host is.
+      - alert: QuorumfenceHostFailed
+        expr: max by (cell, code, severity) (quorumfence_finding{code=~"failover-unfinished|host-down"}) == 1
+        labels: {severity: '{{ or $labels.severity "warning" }}'}
+        annotations:
+          summary: "A host of cell {{ $labels.cell }} is down: {{ $labels.code }}"
+          description: "qf status names the host, its VMs and the next step."
 
       # The best view counts: a coordinator that is cut off from the cell reports 0.
       - alert: QuorumfenceNoFailover
@@ -150,12 +100,23 @@ groups:
           summary: "The next host failure in cell {{ $labels.cell }} would need an operator"
           description: "qf status names the cause. This is expected in shadow mode and during qf cell hold."
 
+      - alert: QuorumfenceDrainBlocked
+        expr: max by (cell) (quorumfence_finding{code="drain-blocked"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A VM keeps a host of cell {{ $labels.cell }} from being drained"
+          description: "qf status names the VM, its reason and the next step."
+
+      # A VM that stays down by its policy, or for maintenance, is no reason to page.
       - alert: QuorumfenceVmsDown
-        expr: max by (cell) (quorumfence_vms_down) > 0
+        expr: >
+          max by (cell) (quorumfence_vms_down) > 0
+          and on (cell) quorumfence_finding{code=~"vms-down|vms-cannot-write|failover-unfinished"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} VMs are down in cell {{ $labels.cell }}"
+          summary: "{{ $value }} VMs are down or cannot write in cell {{ $labels.cell }}"
           description: "qf status names each VM with its reason and the next step."
 
       - alert: QuorumfenceVmAtRisk

@@ -8,7 +8,7 @@
 
 phases=()      # one line of the summary each
 maven_size=()  # how many modules and JVMs run at once
-side_by_side=2 # how many labs, and how many Mavens
+side_by_side=2 # how many Mavens
 beside=()      # the arguments of the second Maven
 
 built_tests=(-Dsurefire.failIfNoSpecifiedTests=false -Dmaven.main.skip compile surefire:test)
@@ -137,7 +137,9 @@ test_extended() {
   if phase "build with lint and format checks" lint_build; then
     phase "extended tests" run_tier extended || true
     if [ -z "$QF_NO_LAB" ]; then
-      phase "lab scenarios" run_scenarios extended "$root/it-tests/scenarios" --jobs "$side_by_side" || true
+      # Two labs on two cores stall each other for seconds, which is enough to end a lease.
+      phase "lab scenarios" run_scenarios extended "$root/it-tests/scenarios" \
+        --jobs "$(($(nproc) >= 4 ? side_by_side : 1))" || true
     else
       phases+=("lab scenarios: skipped ($QF_NO_LAB)")
     fi
@@ -165,7 +167,7 @@ run_tier() {
     return
   fi
   computing=$(printf '%s,' io/quorumfence/{sim/{,campaign/,script/,table/,world/},record/{,sim/},wire/}'*Test' \
-    {CoreComponents,CoreState,Layers,Manual,PureCore,Sizes}LawTest)
+    {CoreComponents,CoreState,Features,Layers,Manual,PureCore,Sizes}LawTest)
   computing=${computing%,}
   beside=(--fail-never -Dquick "-Dqf.test.tier=$1" "${concurrent[@]}" -Dtest.jvms=1 -DtempDir=surefire-computing
     -Dtest="$computing" "${built_tests[@]}")

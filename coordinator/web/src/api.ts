@@ -1,10 +1,12 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Cell } from "./model";
-import type { CellEvent, Events, HostLoad, UsageReport } from "./server";
+import type { CellEvent, Events, HostLoad, Task, TaskList, UsageReport } from "./server";
 
 const TOKEN = "quorumfence-token";
 const READ_LIMIT_MS = 10_000;
 const REFRESH_MS = 5_000;
+const TASKS_REFRESH_MS = 2_000;
+const CHANGES_AT_ONCE = 4;
 
 export type Query = Record<string, string | number | null | undefined>;
 
@@ -12,6 +14,7 @@ export class ApiError extends Error {
     constructor(
         readonly status: number,
         detail: string,
+        readonly field?: string,
     ) {
         super(detail);
     }
@@ -38,33 +41,46 @@ export async function request(path: string, init: RequestInit): Promise<Response
     if (token()) headers.set("Authorization", `Bearer ${token()}`);
     const response = await fetch(path, { ...init, headers, cache: "no-store" });
     if (response.ok) return response;
-    const problem = (await response.json().catch(() => ({}))) as { detail?: string };
-    throw new ApiError(response.status, problem.detail ?? `HTTP ${response.status}`);
+    const problem = (await response.json().catch(() => ({}))) as { detail?: string; field?: string };
+    throw new ApiError(response.status, problem.detail ?? `HTTP ${response.status}`, problem.field);
 }
 
 export async function read<T>(path: string): Promise<T> {
     return (await (await request(path, { signal: AbortSignal.timeout(READ_LIMIT_MS) })).json()) as T;
 }
 
-export interface Outcome {
-    busy?: boolean;
-    /** What has been done. */
-    done?: string;
+/** What came back from a request for a change. */
+export interface Answer {
+    /** The id of the task that carries it out. */
+    intent?: string;
     error?: string;
+    /** The field of the request that the error concerns. */
+    field?: string;
 }
 
-export async function change<T>(path: string, body: object, describeAnswer?: (answer: T) => string): Promise<Outcome> {
+export async function change(cell: Cell, path: string, body: object): Promise<Answer> {
     try {
-        const response = await request(path, { method: "POST", body: JSON.stringify(body) });
-        return { done: describeAnswer ? describeAnswer((await response.json()) as T) : "Accepted." };
+        const response = await request(withQuery(path, { cell: cell.cell }), {
+            method: "POST",
+            body: JSON.stringify(body),
+        });
+        // An unread body would keep its connection.
+        await response.arrayBuffer();
+        return { intent: response.headers.get("Quorumfence-Intent") ?? undefined };
     } catch (error) {
-        return {
-            error:
-                error instanceof ApiError
-                    ? error.message
-                    : "No answer. The change may have been made: check the history.",
-        };
+        return error instanceof ApiError
+            ? { error: error.message, field: error.field }
+            : { error: "No answer. The change may have been made: check the tasks and the history." };
     }
+}
+
+/** Sends a few at a time, in order: a browser has six connections to a server, and the page must go on reading. */
+export async function changeEach<T>(items: T[], send: (item: T) => Promise<void>): Promise<void> {
+    const waiting = items.values();
+    const sender = async () => {
+        for (const item of waiting) await send(item);
+    };
+    await Promise.all(Array.from({ length: CHANGES_AT_ONCE }, sender));
 }
 
 export function describe(error: unknown): string {
@@ -114,6 +130,15 @@ export function useUsage(cell: Cell, vms?: string): Loaded<HostLoad[]> {
     const last = useRef<HostLoad[]>();
     if (data || error) last.current = data?.cells[0]?.hosts;
     return { data: last.current, error };
+}
+
+/** All tasks that have not ended, and so many that have. */
+export function useTasks(cell: Cell | undefined, limit: number, refreshMs = TASKS_REFRESH_MS): Loaded<Task[]> {
+    const { data, error } = useRead<TaskList>(
+        cell ? withQuery("v1/tasks", { cell: cell.cell, limit: Math.min(limit, 1_000) }) : "",
+        Math.floor((cell?.monotonicMs ?? 0) / refreshMs),
+    );
+    return { data: data?.tasks, error };
 }
 
 export function useEvents(cell: Cell, query: Query): Loaded<CellEvent[]> {

@@ -24,6 +24,13 @@ export function count(n: number, noun: string): string {
     return `${n.toLocaleString("en")} ${noun}${n === 1 ? "" : "s"}`;
 }
 
+const NAMES = new Intl.Collator("en", { numeric: true });
+
+/** Puts web2 before web10. */
+export function byName(a: string, b: string): number {
+    return NAMES.compare(a, b);
+}
+
 /** Groups in the order of their first members. */
 export function groupBy<T>(items: T[], key: (item: T) => string): [T, ...T[]][] {
     const groups = new Map<string, [T, ...T[]]>();

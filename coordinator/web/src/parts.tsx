@@ -43,8 +43,8 @@ export function Table({
             <table {...table}>
                 <thead>
                     <tr>
-                        {columns.map((name) => (
-                            <th key={name} scope="col">
+                        {columns.map((name, i) => (
+                            <th key={i} scope="col">
                                 {name}
                             </th>
                         ))}
@@ -83,16 +83,21 @@ export function VmLink({ vm, name }: VmRef) {
     );
 }
 
-export function VmNames({ vms }: { vms: VmRef[] }) {
+/** @param more where the names that do not fit are listed */
+export function VmNames({ vms, shown = NAMES_SHOWN, more }: { vms: VmRef[]; shown?: number; more?: string }) {
+    const rest = `${vms.length - shown} more`;
     return (
         <>
-            {vms.slice(0, NAMES_SHOWN).map(({ vm, name }, i) => (
+            {vms.slice(0, shown).map(({ vm, name }, i, all) => (
                 <Fragment key={vm}>
-                    {i > 0 && ", "}
-                    <VmLink vm={vm} name={name} />
+                    {i > 0 && " "}
+                    <span class="name">
+                        <VmLink vm={vm} name={name} />
+                        {i < all.length - 1 && ","}
+                    </span>
                 </Fragment>
             ))}
-            {vms.length > NAMES_SHOWN && ` and ${vms.length - NAMES_SHOWN} more`}
+            {vms.length > shown && <> and {more ? <a href={more}>{rest}</a> : rest}</>}
         </>
     );
 }

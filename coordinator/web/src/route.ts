@@ -15,6 +15,14 @@ export function useRoute(): { view: string; query: URLSearchParams } {
     return { view: view || "overview", query: new URLSearchParams(query) };
 }
 
+/** Changes a part of the selection without a step in the browser's history. Back from the next view restores it. */
+export function refine(changes: Query): void {
+    const [view, query] = location.hash.slice(1).split("?");
+    const selection = { ...Object.fromEntries(new URLSearchParams(query)), ...changes };
+    history.replaceState(null, "", link(view ?? "", selection));
+    dispatchEvent(new HashChangeEvent("hashchange"));
+}
+
 export function link(view: string, query: Query = {}): string {
     return withQuery(`#${view}`, query).replace(/\?$/, "");
 }

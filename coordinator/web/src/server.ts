@@ -2,6 +2,10 @@
 
 export type Health = "healthy" | "degraded" | "critical";
 
+export type Severity = "info" | "warning" | "critical";
+
+export type TaskState = "open" | "blocked" | "done" | "failed";
+
 export type SelfFencing = "ready" | "idle" | "unavailable" | "unknown";
 
 export type VmState = "running" | "paused" | "migrating" | "unknown" | "waiting" | "restarting" | "down" | "stopped";
@@ -36,6 +40,7 @@ export interface LiveState {
     visibility: Matrix[];
     unprotected: string[];
     recovers: boolean;
+    disabled: boolean;
     revision: number;
     monotonicMs: number;
     otherCoordinators: string[];
@@ -72,13 +77,16 @@ export interface LatencySample {
 
 export interface CellStatus {
     verdict: Health;
+    headline: string;
+    nextStep: string;
+    findings: Finding[];
     summary: string[];
+    outlook: string;
     incidents: Incident[];
     vmCounts: VmCounts;
     vms: VmCondition[];
     hosts: HostCondition[];
     alerts: Alert[];
-    failover: Failover;
     risks: RiskSummary;
     migrations: MigrationProgress[];
 }
@@ -96,23 +104,20 @@ export interface MigrationProgress {
     timeLeftMs?: number;
 }
 
+export interface Finding {
+    code: string;
+    severity: Severity;
+    text: string;
+    nextStep: string;
+    host: string | null;
+}
+
 export interface Incident {
     host: string;
-    headline: string;
-    nextStep: string;
 }
 
 export interface VmCounts {
     down: number;
-}
-
-export interface Failover {
-    survives: number;
-    survivesAtOnce: number;
-    expectedMs: number | null;
-    limit: string;
-    suspendedForMs?: number;
-    imageLockMs?: number;
 }
 
 export interface HostCondition {
@@ -124,6 +129,8 @@ export interface HostCondition {
     suspendedForMs?: number;
     drained: boolean;
     drainedForReboot: boolean;
+    drain: string;
+    remaining: VmRef[];
     vms: number;
     alerts: Alert[];
 }
@@ -147,6 +154,7 @@ export interface VmRef {
 
 export interface Alert {
     code: string;
+    severity: Severity;
     text: string;
     nextStep: string;
     host: string | null;
@@ -198,7 +206,12 @@ export interface LossPlan {
     lose: string;
     fits: boolean;
     vms: PlannedVm[];
+    estimate?: Estimate;
     storages?: StorageAnswer[];
+}
+
+export interface Estimate {
+    durationMs: number;
 }
 
 export interface StorageAnswer {
@@ -212,12 +225,36 @@ export interface PlannedVm {
     name: string;
     host: string;
     state: string;
+    code: string;
     detail: string;
     destination?: string;
 }
 
-export interface VmWithPolicy {
-    policy?: Policy;
+export interface TaskList {
+    tasks: Task[];
+}
+
+export interface Task {
+    id: string;
+    title: string;
+    vm: VmRef | null;
+    hosts: string[];
+    by: string;
+    why: string;
+    atMs: number | null;
+    state: TaskState;
+    text: string;
+}
+
+export interface VmCatalog {
+    policies: SharedPolicy[];
+    transientVms: string[];
+    definedOn: Record<string, string[]>;
+}
+
+export interface SharedPolicy {
+    policy: Policy;
+    vms: string[];
 }
 
 export interface Policy {
@@ -272,9 +309,15 @@ export interface IncidentSummary {
     sinceMs: number;
     backMs: number | null;
     untilMs: number | null;
-    planned: boolean;
+    title: string;
     down: number;
     outcome: string;
+    vms: AffectedVm[];
+}
+
+export interface AffectedVm {
+    vm: string;
+    downMs: number | null;
 }
 
 export interface Events {

@@ -1,6 +1,8 @@
 /** How the coordinator's states look. The page derives no state of its own. */
+import { byName } from "./format";
+import { cannotWrite } from "./model";
 import { Badge, type Tone } from "./parts";
-import type { HostState, SelfFencing, VmCondition, VmState } from "./server";
+import type { HostCondition, HostState, SelfFencing, Severity, TaskState, VmCondition, VmState } from "./server";
 
 export const HOST_STATES: Record<HostState, [label: string, tone: Tone]> = {
     up: ["up", "good"],
@@ -26,6 +28,21 @@ export const SELF_FENCING: Record<SelfFencing, string> = {
     unknown: "unknown",
 };
 
+export const SEVERITY_TONES: Record<Severity, Tone> = { info: "plain", warning: "warn", critical: "bad" };
+
+export const TASK_STATES: Record<TaskState, [label: string, tone: Tone]> = {
+    open: ["under way", "plain"],
+    blocked: ["blocked", "warn"],
+    done: ["done", "good"],
+    failed: ["failed", "bad"],
+};
+
+const DRAINS: Record<string, [label: string, tone: Tone] | undefined> = {
+    draining: ["draining", "warn"],
+    blocked: ["drain blocked", "bad"],
+    drained: ["drained", "plain"],
+};
+
 /** Most urgent first. */
 const VM_TONES: Record<VmState, Tone> = {
     down: "bad",
@@ -38,10 +55,9 @@ const VM_TONES: Record<VmState, Tone> = {
     stopped: "plain",
 };
 const VM_ORDER = Object.keys(VM_TONES);
-const NAMES = new Intl.Collator("en", { numeric: true });
 
 export function byUrgency(a: VmCondition, b: VmCondition): number {
-    return VM_ORDER.indexOf(a.state) - VM_ORDER.indexOf(b.state) || NAMES.compare(a.name, b.name);
+    return VM_ORDER.indexOf(a.state) - VM_ORDER.indexOf(b.state) || byName(a.name, b.name);
 }
 
 export function HostBadge({ state }: { state: HostState }) {
@@ -49,6 +65,13 @@ export function HostBadge({ state }: { state: HostState }) {
     return <Badge tone={tone}>{label}</Badge>;
 }
 
-export function VmBadge({ state }: { state: VmState }) {
+export function DrainBadge({ host }: { host: HostCondition }) {
+    const look = DRAINS[host.drain];
+    return look ? <Badge tone={look[1]}>{look[0]}</Badge> : null;
+}
+
+export function VmBadge({ vm }: { vm: VmCondition }) {
+    const { state } = vm;
+    if (cannotWrite(vm)) return <Badge tone="bad">cannot write</Badge>;
     return <Badge tone={VM_TONES[state]}>{state === "unknown" ? "may still run" : state}</Badge>;
 }

@@ -12,6 +12,53 @@ const FLAGS = [
   "--disable-sync",
 ];
 
+function toolsFor(page, replies) {
+  const tools = {
+    page,
+    panel: (name) => page.getByRole("region", { name, exact: true }),
+    open: (name) => page.getByRole("link", { name, exact: true }).first().press("Enter"),
+    headline: (name) => page.getByRole("heading", { name, level: 1, exact: true }).waitFor(),
+    screenshot: (name) => page.screenshot({ path: `target/screenshots/${name}.png`, fullPage: true }),
+    async signIn(token) {
+      await page.getByLabel("Token").fill(token);
+      await page.keyboard.press("Enter");
+    },
+    /** The row of a VM or host in a panel's table. */
+    row: (title, name) =>
+      tools
+        .panel(title)
+        .getByRole("row")
+        .filter({ has: page.getByRole("rowheader").getByRole("link", { name, exact: true }) }),
+    /** Fails if anything but a visibility matrix needs sideways scrolling at 390 pixels, or the header is tall. */
+    async onPhone(name) {
+      const before = page.viewportSize();
+      await page.setViewportSize({ width: 390, height: 844 });
+      await page.waitForFunction(
+        `[...document.querySelectorAll("html, .scroll, dialog")].every((box) => box.scrollWidth <= box.clientWidth)`,
+      );
+      await tools.screenshot(`phone-${name}`);
+      assert.ok(await page.evaluate(`document.querySelector("header").offsetHeight <= 80`), "the header has two rows");
+      await page.setViewportSize(before);
+    },
+    /** Opens the button's dialog, fills it in, sends it, and closes it once it shows the outcome. */
+    async act(name, outcome, fill = () => {}, look = () => {}) {
+      const dialog = page.getByRole("dialog");
+      await page.getByRole("button", { name, exact: true }).click();
+      await fill();
+      await dialog.getByRole("button").last().click();
+      await dialog.getByRole("alert").getByText(outcome).waitFor();
+      await look();
+      await dialog.getByRole("button", { name: "Close" }).click();
+      await page.locator("dialog").waitFor({ state: "detached" });
+    },
+    async step(name) {
+      console.log(`step: ${name}`);
+      assert.equal((await replies.next()).value, "done");
+    },
+  };
+  return tools;
+}
+
 /** Also fails on a script error, a breach of the content security policy, or a request to another origin. */
 export async function inBrowser(test, url = process.env.QF_COORDINATOR) {
   const input = createInterface({ input: process.stdin });
@@ -24,37 +71,7 @@ export async function inBrowser(test, url = process.env.QF_COORDINATOR) {
   page.on("pageerror", (error) => faults.push(error.stack));
   page.on("console", (line) => line.text().includes("Content Security Policy") && faults.push(line.text()));
   page.on("request", (request) => request.url().startsWith(url) || faults.push(request.url()));
-  const tools = {
-    page,
-    panel: (name) => page.getByRole("region", { name, exact: true }),
-    open: (name) => page.getByRole("link", { name, exact: true }).first().press("Enter"),
-    headline: (name) => page.getByRole("heading", { name, level: 1, exact: true }).waitFor(),
-    screenshot: (name) => page.screenshot({ path: `target/screenshots/${name}.png`, fullPage: true }),
-    /** Fails if anything but a visibility matrix needs sideways scrolling at 390 pixels. */
-    async onPhone(name) {
-      const before = page.viewportSize();
-      await page.setViewportSize({ width: 390, height: 844 });
-      await page.waitForFunction(
-        `[...document.querySelectorAll("html, .scroll, dialog")].every((box) => box.scrollWidth <= box.clientWidth)`,
-      );
-      await tools.screenshot(`phone-${name}`);
-      await page.setViewportSize(before);
-    },
-    /** Opens the button's dialog, fills it in, sends it, and closes it once it shows the answer. */
-    async act(name, answer, fill = () => {}) {
-      const dialog = page.getByRole("dialog");
-      await page.getByRole("button", { name, exact: true }).click();
-      await fill();
-      await dialog.getByRole("button").last().click();
-      await dialog.getByRole("alert").getByText(answer).waitFor();
-      await dialog.getByRole("button", { name: "Close" }).click();
-      await page.locator("dialog").waitFor({ state: "detached" });
-    },
-    async step(name) {
-      console.log(`step: ${name}`);
-      assert.equal((await replies.next()).value, "done");
-    },
-  };
+  const tools = toolsFor(page, replies);
   try {
     await page.goto(url);
     await test(tools);

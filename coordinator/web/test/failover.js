@@ -20,12 +20,16 @@ await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
     await page.getByLabel("Your name").fill("test");
     await page.getByLabel("Reason").fill("maintenance");
     await page.keyboard.press("Enter");
-    await page.getByText("Accepted.").waitFor();
+    await page
+      .getByRole("dialog")
+      .getByText(action === "Drain" ? "h3 is drained" : "h3 takes VMs again")
+      .waitFor();
     await page.keyboard.press("Escape");
   }
 
   await open("Incidents");
   await panel("Incidents").getByText("1 VM was running again after").waitFor();
+  assert.match(await page.locator(".outages tbody").innerText(), /^[\d.]+ s\s+v1$/);
   // Either peer may be the first to suspect h1.
   await page
     .getByText(/h[23] about h1: last heartbeat on a storage/)

@@ -9,7 +9,7 @@ async function followTheFailure({ page, panel, open, headline, step, screenshot,
     panel("Affected VMs")
       .getByRole("row")
       .filter({ has: page.getByRole("link", { name }) });
-  await headline("All 3 hosts are up. 5 VMs are running.");
+  await panel("Verdict").getByText("All 3 hosts are up. 5 VMs are running.").waitFor();
   await step("power loss");
   await headline(/^h1 failed \d+ s ago\. 4 VMs restart in about \d+ s, 1 will not be restarted\.$/);
   await panel("Verdict").getByText("do not start its VMs by hand").waitFor();
@@ -41,7 +41,13 @@ async function followTheFailure({ page, panel, open, headline, step, screenshot,
   await onPhone("vm");
 
   await open("VMs");
-  assert.deepEqual(await panel("VMs").getByRole("rowheader").allInnerTexts(), ["db", "mail", "web1", "web2", "web3"]);
+  assert.deepEqual(await panel("VMs").getByRole("rowheader").getByRole("link").allInnerTexts(), [
+    "db",
+    "mail",
+    "web1",
+    "web2",
+    "web3",
+  ]);
   await screenshot("incident-4-vms");
   await onPhone("vms");
 }
@@ -54,12 +60,13 @@ async function lookBackAndRetry({ page, panel, open, screenshot, onPhone }) {
   await panel(/^h1 failed at/)
     .getByText("h1 is fenced")
     .waitFor();
+  assert.match(await page.locator(".outages tbody").innerText(), /^not back\s+(db, mail|mail, db)\s+[\d.]+ m?s\s+web/);
   assert.doesNotMatch(await page.locator("main").innerText(), /[0-9a-f]{8}-[0-9a-f]{4}-|Exception/);
   await screenshot("incident-5-timeline");
   await onPhone("incident");
 
   await page.getByRole("button", { name: "Retry mail" }).click();
-  await page.getByText("Accepted.").waitFor();
+  await page.getByText("The request is accepted.").waitFor();
   await open("History");
   await panel("Operator actions").getByText("/retry").waitFor();
   await onPhone("history");

@@ -19,5 +19,5 @@ await inBrowser(async ({ panel, screenshot, onPhone, step }) => {
   await panel("Affected VMs")
     .getByRole("button", { name: /^Retry/ })
     .click();
-  await panel("Affected VMs").getByText("Accepted.").waitFor();
+  await panel("Affected VMs").getByText("The request is accepted.").waitFor();
 });

@@ -35,7 +35,7 @@ await inBrowser(async ({ page, panel, open, step, screenshot, onPhone }) => {
   await page.keyboard.type("h1");
   await screenshot("confirm-dead");
   await page.keyboard.press("Enter");
-  await dialog.getByText("Accepted.").waitFor();
+  await dialog.getByText(/^Done\. h1 is fenced/).waitFor();
   await page.keyboard.press("Escape");
 
   await page.getByRole("button", { name: "Release h2" }).press("Enter");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { inBrowser } from "./browser.js";
 
 await inBrowser(async ({ page, panel, open, headline, step, onPhone }) => {
-  await headline(/^All 3 hosts are up/);
+  await panel("Verdict").getByText("All 3 hosts are up").waitFor();
   await open("Hosts");
   await step("stop");
   await headline("Connection lost");
@@ -11,7 +11,7 @@ await inBrowser(async ({ page, panel, open, headline, step, onPhone }) => {
     page.context().waitForEvent("page"),
     page.getByRole("alert").getByRole("link").click({ button: "middle" }),
   ]);
-  await other.getByRole("heading", { name: /^All 3 hosts are up/ }).waitFor();
+  await other.getByText("All 3 hosts are up").waitFor();
   assert.equal(other.url(), `${process.env.OTHER}/#hosts`);
   assert.equal(await panel("Hosts").getByRole("button").count(), 0);
 });

@@ -27,7 +27,7 @@ steps:
   - start-coordinator: 1
   - await-recovery: {vm: db, is: waiting}
   - wait: 15s
-  - qf: {say: status, ends: 1, mentions: [The cell was shut down, qf cell shutdown --cancel]}
+  - qf: {say: status, ends: 2, mentions: [The cell was shut down, qf cell shutdown --cancel]}
   - shell:
       on: h1
       run: |

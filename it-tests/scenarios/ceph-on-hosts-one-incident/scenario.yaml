@@ -10,9 +10,9 @@ vms: [{name: v1, on: h1}, {name: v2, on: h2}]
 steps:
   - wait: 3s
   - power-off: h1
-  - qf: {say: status, ends: 1, within: 10s, mentions: [": h1 failed", Storage has stalled since then]}
+  - qf: {say: status, ends: 2, within: 10s, mentions: [": Storage has stalled after h1 failed", Storage has stalled since then]}
   - wait: 6s
-  - qf: {say: status, ends: 1, mentions: [": h1 failed"], lacks: [storage-majority-lost, storage-lost, HTTPS port]}
+  - qf: {say: status, ends: 2, mentions: [h1 failed], lacks: [storage-majority-lost, storage-lost, HTTPS port]}
   - await-recovery: {vm: v1, is: running, on: [h2, h3], within: 70s}
   - qf: {say: explain vm v1, within: 5s, mentions: ["Incident h1-1: h1 failed.", because its host failed]}
   - qf: {say: events, lacks: [storage-majority-lost]}

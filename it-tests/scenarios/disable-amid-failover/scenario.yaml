@@ -13,7 +13,7 @@ steps:
   - heal: {host: h2}
   - qf:
       say: status
-      ends: 1
+      ends: 2
       mentions: [ann has disabled Quorumfence, 1 VM will not be restarted, No host fences it]
       lacks: [no-time-proof, in about]
       within: 20s

@@ -1,4 +1,4 @@
-tier: nightly
+tier: extended
 hosts: 2
 profile: normal
 version: 77855833

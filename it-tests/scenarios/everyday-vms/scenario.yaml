@@ -70,7 +70,11 @@ steps:
       vm: [web, uefi, win11, iso, cloud, chain, snap, poolshared, buero, emptymeta, undef, wdog]
       is: running
       lacks: ['"code":"at-risk"']
-  - qf: {say: status, ends: 1, mentions: [poollocal, localbase, virtiofs, luks, seriallog], within: 20s}
+  - qf:
+      say: status
+      ends: 2
+      mentions: ["1 VM cannot write: ioerr", poollocal, localbase, virtiofs, luks, seriallog]
+      within: 20s
   - qf: {say: plan --lose h1, ends: 1, mentions: [poollocal, localbase, virtiofs, luks, seriallog]}
 
   # The power loss

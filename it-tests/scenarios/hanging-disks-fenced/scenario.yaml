@@ -5,7 +5,7 @@ recovery: restart
 watchdog-action: "off"
 settings:
   hook: {mode: enforce}
-  selfFence: {scope: lost-storage, lostAfter: 10s}
+  selfFence: {scope: lost-storage, lostAfter: 10s, hangingDisks: alert}
 vms: [{name: v1, on: h1}, {name: v2, on: h2}]
 steps:
   - qf: vm policy v1 --hosts h1,h3
@@ -13,11 +13,13 @@ steps:
   - hang: {host: h1, storage: all}
   - hang: {host: h1, storage: vm}
   - await: {alert: {host: h1, code: vm-disk-hangs}, within: 35s}
-  - qf: {say: status, ends: 1, within: 10s, mentions: [qf host fence h1]}
+  - qf: {say: status, ends: 2, within: 10s, mentions: [qf host fence h1]}
   - qf: {say: host fence h2 --why test --confirm h2, ends: 3, mentions: [neither its disks nor its libvirt hang]}
   - hold: {process: {vm: v1, on: h1}, for: 20s}
-  - qf: {say: host fence h1 --why test --confirm h1, mentions: PROVEN}
+  - qf: {say: host fence h1 --why test --confirm h1, mentions: "FENCED: host"}
   - await: {writing: {vm: v1, on: h3}, within: 45s}
+  - qf: {say: explain host h1, mentions: [h1 was reset on the order of, (test), Repair the fault], lacks: [Boot h1]}
+  - qf: {say: explain vm v1, mentions: [its host was reset on the order of], lacks: [failed], within: 10s}
 expect:
   fenced: h1
   writers: {v1: [h1, h3], v2: [h2]}

@@ -5,7 +5,7 @@ recovery: restart
 watchdog-action: "off"
 settings:
   hook: {mode: enforce}
-  selfFence: {scope: lost-storage, lostAfter: 10s, hangingDisks: reset}
+  selfFence: {scope: lost-storage, lostAfter: 10s}
 vms: [{name: v1, on: h1}, {name: v2, on: h2}]
 steps:
   - qf: vm policy v1 --hosts h1,h3

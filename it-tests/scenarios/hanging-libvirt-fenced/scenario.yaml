@@ -15,7 +15,7 @@ steps:
   - await: {writing: {vm: v1, on: h2}, within: 60s}
   - hold: {writing: {vm: v2, on: h1}, for: 3s}
   - qf: {say: status, ends: 1, within: 10s, mentions: [qf host fence h1]}
-  - qf: {say: host fence h1 --why test --confirm h1, mentions: PROVEN}
+  - qf: {say: host fence h1 --why test --confirm h1, mentions: "FENCED: host"}
   - await: {writing: {vm: v2, on: h3}, within: 45s}
 expect:
   fenced: h1

@@ -7,7 +7,7 @@ steps:
   - await-recovery: {vm: [v1, v2, v3], is: running}
   - shell: {on: all, run: "cat /run/libvirt/qemu/v?.pid >/run/qemu-pids"}
   - qf: {say: cell hold --for 15m --why switch, mentions: [ON HOLD until, "confirmed by h1, h2 and h3"]}
-  - qf: {say: status, ends: 1, within: 10s, mentions: ["min: the cell is on hold.", The hold ends at], lacks: [survives]}
+  - qf: {say: status, ends: 1, within: 10s, mentions: ["min: the cell is on hold.", The hold ends in], lacks: [survives]}
   - together:
       - cut: {host: all}
       - hang: {host: all, storage: all}

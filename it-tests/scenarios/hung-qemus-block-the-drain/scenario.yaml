@@ -35,7 +35,7 @@ steps:
   - await-recovery: {vm: [one, two], is: blocked, on: h1, mentions: [qemu-unresponsive], within: 5s}
   - qf:
       say: status
-      ends: 1
+      ends: 2
       mentions: [qemu on h1 does not answer for VMs one and two, qemu on h2 does not answer for VM locked]
       lacks: [locked and saving]
       within: 15s

@@ -16,18 +16,19 @@ steps:
   - power-off: h1
   - qf:
       say: status
-      ends: 1
+      ends: 2
       within: 15s
       mentions: [": h1 failed", "s ago. 3 VMs restart in about", "s, 1 will not be restarted.", do not start its VMs by hand]
   - await-recovery: {vm: mail, is: held, within: 90s}
   - qf:
       say: status
-      ends: 1
+      ends: 2
       within: 20s
       lacks: [5f000000, permit, Exception, At risk]
       mentions:
         - >-
           ago and is fenced. 2 VMs moved, 2 are down.
+          Next: Make one of those hosts available, or allow more with qf vm policy db --hosts LIST.
           Down:
           db (was on h1): Its policy allows only h1.
           Next: Make one of those hosts available, or allow more with qf vm policy db --hosts LIST.

@@ -26,7 +26,7 @@ steps:
   - power-off: h1
   - shell: {on: h2, run: qf-agent vm dumpxml nobody, ends: 69, mentions: [has no VM nobody]}
   - shell: {on: h2, run: LC_ALL=C qf-agent vm dumpxml fe000000-0000-4000-8000-000000000001, mentions: [port='5900', Zürich]}
-  - qf: {say: status, ends: 1, mentions: [1 VM is down, qf vm edit app], within: 60s}
+  - qf: {say: status, ends: 2, mentions: [1 VM is down, qf vm edit app], within: 60s}
   - shell: {on: h2, run: "EDITOR='sed -i /uuid/d' qf-agent vm edit app", ends: 69, mentions: [must keep <uuid>, Your text is in]}
   - shell: {on: h2, run: "EDITOR='sed -i s/vnc/vcn/' qf-agent vm edit app", ends: 69, mentions: [vcn]}
   - shell: {on: h2, run: qf-agent vm define app /run/none.xml, ends: 69, mentions: [/run/none.xml, no such file]}

@@ -12,7 +12,7 @@ steps:
   - await-recovery: {vm: v1, is: running, on: h2}
   - qf:
       say: status
-      ends: 1
+      ends: 2
       within: 60s
       mentions: [1 VM moved. 1 VM cannot write., has had writes pending]
       lacks: [Storage has stalled]

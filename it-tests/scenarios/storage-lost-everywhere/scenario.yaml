@@ -1,6 +1,7 @@
 tier: nightly
 hosts: 3
 storages: 3
+recovery: restart
 settings:
   selfFence: {scope: lost-storage}
   storages:

@@ -5,7 +5,7 @@ settings:
   alerts: {webhook: {url: 'http://127.0.0.1:8099/hook'}}
 vms: [{name: v1, on: h1}]
 steps:
-  - receive-webhooks: h1
+  - receive-webhooks: h2
   - shell:
       on: h1
       run: |
@@ -26,12 +26,14 @@ steps:
   - wait: 6s
   - qf: {say: status, mentions: [is migrating]}
   - start-vm: {vm: v1, on: h2}
-  - await: {delivered: {host: h1, code: two-writers}, within: 10s}
+  - await: {delivered: {host: h2, code: two-writers}, within: 10s}
   - qf:
       say: status
       ends: 2
-      mentions: [CRITICAL, "Data is being damaged now: VM v1 on h1 and VM v1 on h2", virsh destroy]
+      mentions: [CRITICAL, "Quorumfence has paused VM v1 on h2, because another copy of it ran on h1", virsh destroy]
       lacks: [VM big]
+      within: 5s
+  - sole-writer: {vm: v1, on: h1}
   - stop-vm: {vm: v1, on: h2}
   - qf: {say: status, lacks: [two-writers], within: 15s}
 expect:

@@ -7,7 +7,7 @@ steps:
   - hang: {host: h2, storage: vm}
   - fail: {host: h1, storage: vm, error: EIO}
   - await: {alert: {host: h1, code: vm-disk-failed}, within: 5s}
-  - qf: {say: status, ends: 1, mentions: [v1, vda], within: 5s}
+  - qf: {say: status, ends: 2, mentions: [v1, vda], within: 5s}
   - await: {alert: {host: h2, code: vm-disk-hangs}, within: 25s}
   - release: {host: h2, storage: vm}
   - mend: {host: h1, storage: vm}

@@ -18,7 +18,7 @@ steps:
   - shell: {on: h1, run: virsh dominfo v1; virsh dominfo quiet, lacks: [custom monitor]}
   - hang: {host: h1, storage: vm, what: writes}
   - await: {alert: {host: h1, code: vm-disk-hangs}, within: 35s}
-  - qf: {say: status, ends: 1, within: 5s, mentions: [Disk vda of VM v1 has had writes pending], lacks: [VM quiet]}
+  - qf: {say: status, ends: 2, within: 5s, mentions: [Disk vda of VM v1 has had writes pending], lacks: [VM quiet]}
   - hold: {process: {vm: v1, on: h1}, for: 12s}
   - release: {host: h1, storage: vm}
   - await: {writing: {vm: v1, on: h1}}

@@ -359,6 +359,35 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/tasks:
+    get:
+      operationId: listTasks
+      x-role: read
+      summary: What operators have asked for through any coordinator, and how far it is
+      description: |
+        The intents, each host's latest drain or resume, and the VMs that are due to return to a host. Those that have
+        not ended come first. The limit counts only the others, which are shown for a day. Empty without recovery.
+      parameters:
+        - {$ref: "#/components/parameters/Limit"}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The tasks, newest first
+          content: {application/json: {schema: {$ref: "#/components/schemas/TaskList"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+  /v1/catalog:
+    get:
+      operationId: showCatalog
+      x-role: read
+      summary: The policies of all VMs that run, are down or are defined, and which VMs are transient
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The catalog as this coordinator has it
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmCatalog"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
   /v1/intents/{id}:
     get:
       operationId: getIntent
@@ -986,9 +1015,9 @@ paths:
           in: query
           schema:
             enum: [host-down, failed, planned, suspected, claim, fenced, host-up, alert, alert-cleared, vm-ended,
-                   vm-stopped, requested, request-failed,
+                   vm-stopped, requested, request-failed, policy-changed,
                    vm-moved, vm-down, vm-up, start-failed, migration-failed, pending, allow, refuse, cancelled,
-                   cloudstack, unreachable, reachable, reboot-running, reboot-halted, reboot-ended]
+                   cloudstack, drain, unreachable, reachable, reboot-running, reboot-halted, reboot-ended]
         - {name: sinceMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
         - {name: untilMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
       responses:
@@ -1370,6 +1399,45 @@ components:
         detail: {type: string, description: "What it waits for, or why it has failed"}
         changed: {type: boolean, description: "False while it is open, and for the start of a VM that ran or the stop of one that did not"}
         partners: {type: array, items: {type: string}, description: The names of the VMs that migrate with it}
+    TaskList:
+      type: object
+      required: [tasks]
+      properties:
+        tasks:
+          type: array
+          items:
+            type: object
+            required: [id, title, hosts, by, why, state, text]
+            properties:
+              id: {type: string, description: "That of the intent; else the action and its subject, such as drain-kvm2"}
+              title: {type: string, examples: [Migrate to kvm3]}
+              vm: {oneOf: [{$ref: "#/components/schemas/VmRef"}, {type: "null"}]}
+              hosts: {type: array, items: {type: string}, description: The hosts that it concerns}
+              by: {type: string}
+              why: {type: string}
+              atMs: {type: [integer, "null"], description: When it was asked; null for a return}
+              state: {type: string, enum: [open, blocked, done, failed]}
+              text: {type: string, description: "How far it is, or what has come of it"}
+    VmCatalog:
+      type: object
+      required: [policies, transientVms, definedOn]
+      properties:
+        policies:
+          type: array
+          items:
+            type: object
+            required: [policy, vms]
+            properties:
+              policy: {$ref: "#/components/schemas/VmPolicy"}
+              vms: {type: array, items: {$ref: "#/components/schemas/VmId"}}
+        transientVms:
+          type: array
+          items: {$ref: "#/components/schemas/VmId"}
+          description: The VMs without a stored definition, which cease to exist when they stop
+        definedOn:
+          type: object
+          additionalProperties: {type: array, items: {type: string}}
+          description: For each stopped VM with several definitions, the hosts that have one
     VmStop:
       type: object
       required: [vm, name, host, state]
@@ -1393,12 +1461,31 @@ components:
           type: array
           items: {type: string}
           description: The hosts that are not known to power off; after a cancellation, those that may still do so
+        agentless:
+          type: array
+          description: The hosts whose agent is down. qf cell shutdown shuts them down over ssh; this API does not
+          items:
+            type: object
+            required: [host, bootId, guests]
+            properties:
+              host: {type: string}
+              bootId: {type: string}
+              guests:
+                type: array
+                items:
+                  type: object
+                  required: [vm, name, askInMs]
+                  properties:
+                    vm: {$ref: "#/components/schemas/VmId"}
+                    name: {type: string}
+                    askInMs: {type: integer, format: int64, description: Until its turn to shut down}
     VmWithPolicy:
       type: object
       required: [vm]
       properties:
         vm: {$ref: "#/components/schemas/VmId"}
         policy: {$ref: "#/components/schemas/VmPolicy"}
+        changed: {type: boolean, description: "Only after a change of the policy: whether it differs from before"}
     VmOutlook:
       type: object
       required: [vm, name, host, state, code, detail]
@@ -1974,6 +2061,7 @@ components:
         detail: {type: string}
         retryable: {type: boolean, description: the same request may succeed later}
         remedy: {type: string, description: "what to do about it; a verdict has wouldChange instead"}
+        field: {type: string, description: The field of a refused policy that is at fault}
     Refuse:
       allOf: [{$ref: "#/components/schemas/Problem"}]
       type: object
@@ -2096,7 +2184,7 @@ components:
           type: array
           items:
             type: object
-            required: [id, host, atMs, sinceMs, planned, restarted, down, outcome]
+            required: [id, host, atMs, sinceMs, planned, restarted, down, outcome, vms]
             properties:
               id: {type: string, description: "As in status and notifications; up to 0.4, of its host-down event"}
               host: {type: string}
@@ -2108,6 +2196,16 @@ components:
               restarted: {type: integer, description: VMs that ran again}
               down: {type: integer, description: VMs that have not been seen running since}
               outcome: {type: string}
+              title: {type: string, description: As in Incident}
+              vms:
+                type: array
+                description: The VMs that it has stopped, the longest outage first
+                items:
+                  type: object
+                  required: [vm]
+                  properties:
+                    vm: {$ref: "#/components/schemas/VmId"}
+                    downMs: {type: [integer, "null"], description: From atMs until it ran again; null if it has not}
     Reports:
       type: object
       required: [reports, next]
@@ -2188,24 +2286,32 @@ components:
         priority: {type: integer}
         cell: {type: string}
     Health:
-      description: "Whether a cell would survive its next host failure, from best to worst."
+      description: "The severity of a cell's first finding: none or info, warning, critical."
       type: string
       enum: [healthy, degraded, critical]
     CellStatus:
       description: "What is happening in one cell, most urgent first."
       type: object
-      required: [cell, verdict, summary, incidents, vmCounts, vms, hosts, alerts, failover, risks]
+      required: [cell, verdict, headline, nextStep, findings, summary, outlook, incidents, vmCounts, vms, hosts, alerts,
+                 failover, risks]
       properties:
         recovery: {type: string, enum: ["off", manual, restart], description: "The mode of automatic recovery"}
         migrations: {type: array, items: {$ref: "#/components/schemas/MigrationProgress"}}
         cell: {type: string}
         verdict: {$ref: "#/components/schemas/Health"}
+        headline: {type: string, description: "The text of the first finding, or else how many hosts and VMs run"}
+        nextStep: {type: string, description: "That of the first finding; empty if there is nothing to do"}
+        findings:
+          type: array
+          items: {$ref: "#/components/schemas/Finding"}
+          description: "All that is wrong or planned, the most harmful first"
         summary:
           type: array
           items: {type: string}
           description: >
-            The sentences to show first: the incidents' headlines and the VMs that are down apart from them, or
-            else one such as "All 3 hosts are up, and 19 VMs are running."
+            The headline, then the other findings about incidents, VMs and planned work, and without an incident how
+            many hosts and VMs run
+        outlook: {type: string, description: "The field failover in words"}
         incidents:
           type: array
           items: {$ref: "#/components/schemas/Incident"}
@@ -2227,10 +2333,25 @@ components:
           description: >
             Every alert of the cell once. Those about a host or VM are repeated in its condition. Recovery's own
             alerts are left out, because vms and risks say the same in more detail. So is the alert of a hold,
-            which leads the summary
+            which is a finding
         failover: {$ref: "#/components/schemas/Failover"}
         risks: {$ref: "#/components/schemas/Risks"}
         coordinators: {$ref: "#/components/schemas/CoordinatorCount"}
+    Finding:
+      description: "One thing that is wrong in a cell, or with severity info one that is planned."
+      type: object
+      required: [code, severity, text, nextStep, vms]
+      properties:
+        code: {type: string, description: "That of an alert, or one that the reference of monitoring lists"}
+        severity: {$ref: "#/components/schemas/Severity"}
+        text: {type: string}
+        nextStep: {type: string, description: "What an operator should do; empty if nothing"}
+        host: {type: [string, "null"], description: "Null if it concerns the whole cell or only VMs"}
+        vms: {type: array, items: {$ref: "#/components/schemas/VmRef"}}
+    Severity:
+      description: "How soon an operator should look."
+      type: string
+      enum: [info, warning, critical]
     CoordinatorCount:
       description: "The coordinators in the file coordinators beside coordinator.yaml. Absent without that file."
       type: object
@@ -2279,14 +2400,22 @@ components:
     HostCondition:
       description: "How one host is."
       type: object
-      required: [host, state, text, nextStep, selfFencing, drained, vms, alerts]
+      required: [host, state, text, nextStep, selfFencing, drained, drain, remaining, vms, alerts]
       properties:
         host: {type: string}
         state: {$ref: "#/components/schemas/HostState"}
         text: {type: string, description: "The state in one or two sentences that name the host"}
         nextStep: {type: string, description: "What an operator should do; empty if nothing"}
         selfFencing: {$ref: "#/components/schemas/SelfFencing"}
-        drained: {type: boolean, description: "Recovery moves its VMs away and places none there"}
+        drained: {type: boolean, description: "A drain is ordered, so recovery places no VM there"}
+        drain:
+          type: string
+          enum: ["", draining, blocked, drained]
+          description: "How far the drain is. Only a host that is known to have no VM is drained"
+        remaining:
+          type: array
+          items: {$ref: "#/components/schemas/VmRef"}
+          description: "The VMs that a drain has yet to move"
         vms: {type: integer, description: "How many VMs have it as their VmCondition.host"}
         alerts:
           type: array
@@ -2556,6 +2685,10 @@ components:
             would not fence it
         vms: {$ref: "#/components/schemas/VmCounts", description: "The VMs that it had, by their present state"}
         moved: {type: integer, description: "How many of them run on another host"}
+        title:
+          type: string
+          description: >
+            The host and what happened to it, such as "kvm1 failed" or "kvm1 was reset on the order of ann (cable two)"
         id: {type: [string, "null"], description: "The host and the incarnation that ended, such as kvm1-7"}
         planned: {type: boolean, description: "The host was shut down in order, was drained empty, or is silent on hold"}
         vmIds: {type: [array, "null"], items: {type: string}, description: "The UUIDs of the VMs that it had"}
@@ -2666,9 +2799,10 @@ components:
     Alert:
       description: "Something that an operator should know, raised by an agent or by the coordinator."
       type: object
-      required: [code, text, nextStep, vms, raisedBy]
+      required: [code, severity, text, nextStep, vms, raisedBy]
       properties:
         code: {type: string}
+        severity: {$ref: "#/components/schemas/Severity"}
         text: {type: string}
         nextStep: {type: string, description: "Empty for a code that this release does not know"}
         host:
@@ -2680,7 +2814,9 @@ components:
           items: {type: string}
           description: "The hosts whose agents raise it; empty if the coordinator does"
     VmState:
-      description: "The one state of a VM."
+      description: >
+        The one state of a VM. One that cannot write is paused, with the code vms-frozen, vm-disk-failed, vm-disk-full
+        or vm-disk-hangs.
       type: string
       enum: [running, paused, migrating, unknown, waiting, restarting, down, stopped]
     HostState:

@@ -1,6 +1,7 @@
 import { count, groupBy } from "../format";
-import { HostLink, Next, Panel, Table, VmNames } from "../parts";
+import { Badge, HostLink, Next, Panel, Table, VmNames } from "../parts";
 import type { Alert } from "../server";
+import { SEVERITY_TONES } from "../states";
 
 const ALIKE_SHOWN = 3;
 
@@ -16,7 +17,7 @@ export function Alerts({ alerts }: { alerts: Alert[] }) {
                     return (
                         <tr key={alike[0].code}>
                             <th scope="row">
-                                <span class="badge warn">{alike[0].code}</span>
+                                <Badge tone={SEVERITY_TONES[alike[0].severity]}>{alike[0].code}</Badge>
                             </th>
                             <td class="text">
                                 {lines.slice(0, ALIKE_SHOWN)}

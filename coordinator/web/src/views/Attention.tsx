@@ -2,7 +2,6 @@ import { count, groupBy } from "../format";
 import type { Cell, Viewer } from "../model";
 import { Next, Panel, Table, VmNames } from "../parts";
 import { link } from "../route";
-import type { VmCondition } from "../server";
 import { byUrgency, VmBadge } from "../states";
 import { Retry } from "./Retry";
 
@@ -24,7 +23,7 @@ export function Attention({ cell, viewer, host }: { cell: Cell; viewer: Viewer; 
                 {groups.slice(0, ROWS_SHOWN).map((group) => (
                     <tr key={group[0].vm}>
                         <td>
-                            <VmBadge state={group[0].state} />
+                            <VmBadge vm={group[0]} />
                         </td>
                         <th scope="row">
                             <VmNames vms={group} />
@@ -33,7 +32,7 @@ export function Attention({ cell, viewer, host }: { cell: Cell; viewer: Viewer; 
                             {group[0].host}
                         </td>
                         <td class="text">
-                            <p>{group[0].reason || routine(group[0])}</p>
+                            {group[0].reason && <p>{group[0].reason}</p>}
                             <Next step={group[0].nextStep} />
                             {group.map((vm) => (
                                 <Retry key={vm.vm} cell={cell} viewer={viewer} vm={vm} />
@@ -45,9 +44,4 @@ export function Attention({ cell, viewer, host }: { cell: Cell; viewer: Viewer; 
             {hidden > 0 && <a href={link("vms", { host })}>{count(hidden, "more VM")}</a>}
         </Panel>
     );
-}
-
-/** The coordinator gives no reason while a failover goes as it should. */
-function routine({ state, host }: VmCondition): string {
-    return state === "waiting" ? `Waiting until ${host} is fenced, so that no VM runs twice.` : "A start is under way.";
 }

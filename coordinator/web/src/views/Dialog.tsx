@@ -1,7 +1,16 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Outcome } from "../api";
+import type { Answer } from "../api";
 import type { Viewer } from "../model";
+import type { Task } from "../server";
+import { TASK_STATES } from "../states";
+
+export type Fields = Record<string, string>;
+
+/** How far a request is. */
+export type Progress = Pick<Task, "state" | "text">;
+
+export const SENDING: Progress = { state: "open", text: "Waiting for the answer…" };
 
 interface Props {
     action: string;
@@ -10,45 +19,60 @@ interface Props {
     /** The action stops a VM, or may harm one. */
     dangerous?: boolean;
     incomplete?: boolean;
-    send: (fields: Record<string, string>) => Promise<Outcome>;
+    wide?: boolean;
+    /** After an error, the form stays for another try. An error that names a field is the form's to show. */
+    send: (fields: Fields) => Promise<Answer>;
+    /** Replaces the form once the request is accepted. */
+    following: ComponentChildren;
     onClose: () => void;
     children: ComponentChildren;
 }
 
-/** Asks before a change, sends it, and shows the answer. */
-export function Dialog({ action, subject, viewer, dangerous, incomplete, send, onClose, children }: Props) {
+/** Asks before a change, sends it, and follows it to its outcome. */
+export function Dialog(props: Props) {
+    const { action, subject, viewer, dangerous, incomplete, wide, send, following, onClose, children } = props;
     const dialog = useRef<HTMLDialogElement>(null);
-    const [outcome, setOutcome] = useState<Outcome>({});
+    const [answer, setAnswer] = useState<Answer & { busy?: boolean }>();
     useLayoutEffect(() => dialog.current?.showModal(), []);
-    const isSent = Boolean(outcome.busy || outcome.done);
+    const isAccepted = answer && !answer.busy && !answer.error;
     const submit = (event: Event) => {
         event.preventDefault();
-        const fields = Object.fromEntries(new FormData(event.currentTarget as HTMLFormElement));
-        setOutcome({ busy: true });
-        void send(fields as Record<string, string>).then(setOutcome);
+        const fields = [...new FormData(event.currentTarget as HTMLFormElement)] as [string, string][];
+        setAnswer({ busy: true });
+        void send(Object.fromEntries(fields.filter(([, value]) => value.trim()))).then(setAnswer);
     };
     return (
-        <dialog ref={dialog} onClose={onClose} aria-label={`${action} ${subject}`}>
+        <dialog ref={dialog} class={wide ? "wide" : ""} onClose={onClose} aria-label={`${action} ${subject}`}>
             <form onSubmit={submit}>
                 <h2>
                     {action}: <bdi>{subject}</bdi>
                 </h2>
-                {children}
-                <Result {...outcome} />
+                {!isAccepted && children}
+                <div role="alert" class="stack text outcome">
+                    {answer?.busy && <Notice {...SENDING} />}
+                    {answer?.error && !answer.field && <Notice state="failed" text={answer.error} />}
+                    {isAccepted && following}
+                </div>
                 <footer>
                     <button type="button" onClick={() => dialog.current?.close()}>
-                        {isSent ? "Close" : "Cancel"}
+                        {isAccepted || answer?.busy ? "Close" : "Cancel"}
                     </button>
-                    <button
-                        class={dangerous ? "primary dangerous" : "primary"}
-                        disabled={!viewer.mayOperate || isSent || incomplete}
-                    >
-                        {action}
-                    </button>
+                    {!isAccepted && (
+                        <button
+                            class={dangerous ? "primary dangerous" : "primary"}
+                            disabled={!viewer.mayOperate || answer?.busy || incomplete}
+                        >
+                            {action}
+                        </button>
+                    )}
                 </footer>
             </form>
         </dialog>
     );
+}
+
+export function Notice({ state, text }: Progress) {
+    return <p class={`notice ${TASK_STATES[state][1]}`}>{text}</p>;
 }
 
 /** Who acts and why, for the audit trail. */
@@ -65,15 +89,5 @@ export function Signature({ viewer, needsReason }: { viewer: Viewer; needsReason
                 <input name="why" required={needsReason} maxLength={120} />
             </label>
         </>
-    );
-}
-
-export function Result({ busy, done, error }: Outcome) {
-    return (
-        <div role="alert" class="text">
-            {busy && <div class="notice plain">Waiting for the answer…</div>}
-            {error && <p class="notice bad">{error}</p>}
-            {done && <p class="notice good">{done}</p>}
-        </div>
     );
 }

@@ -1,16 +1,21 @@
-import { useState } from "preact/hooks";
 import { useEvents, usePolled } from "../api";
 import { time } from "../format";
 import type { Cell } from "../model";
 import { Badge, Listing, Panel, Table } from "../parts";
-import { link } from "../route";
+import { link, refine } from "../route";
 import type { Audit } from "../server";
 import { KINDS, Timeline } from "./Timeline";
 
 const PAGE_SIZE = 200;
 
-export function History({ cell, host, untilMs }: { cell: Cell; host: string | null; untilMs: string | null }) {
-    const [kind, setKind] = useState("");
+interface Props {
+    cell: Cell;
+    host: string | null;
+    kind: string | null;
+    untilMs: string | null;
+}
+
+export function History({ cell, host, kind, untilMs }: Props) {
     const events = useEvents(cell, { host, kind, untilMs, limit: PAGE_SIZE });
     const lastMs = events.data?.[PAGE_SIZE - 1]?.atMs;
     // Pages overlap by one millisecond, unless a whole page shares it.
@@ -21,7 +26,7 @@ export function History({ cell, host, untilMs }: { cell: Cell; host: string | nu
                 <div class="tools">
                     <label>
                         Show{" "}
-                        <select onChange={(event) => setKind(event.currentTarget.value)}>
+                        <select value={kind ?? ""} onChange={(event) => refine({ kind: event.currentTarget.value })}>
                             <option value="">everything</option>
                             {Object.entries(KINDS).map(([id, [label]]) => (
                                 <option key={id} value={id}>
@@ -30,8 +35,8 @@ export function History({ cell, host, untilMs }: { cell: Cell; host: string | nu
                             ))}
                         </select>
                     </label>
-                    {untilMs && <a href={link("history", { host })}>Newest</a>}
-                    {until && <a href={link("history", { host, until })}>Older</a>}
+                    {untilMs && <a href={link("history", { host, kind })}>Newest</a>}
+                    {until && <a href={link("history", { host, kind, until })}>Older</a>}
                 </div>
                 <Timeline cell={cell} events={events} />
             </Panel>

@@ -1,32 +1,23 @@
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { count, duration } from "../format";
-import type { Cell, Viewer } from "../model";
-import { Badge, HostLink, Next, Panel, Table } from "../parts";
+import { type Cell, type Viewer, vmsOn } from "../model";
+import { type Host, type HostAction, hostActions } from "../offers";
+import { Badge, HostLink, Next, Panel, Table, VmNames } from "../parts";
 import { link } from "../route";
-import type { HostCondition, LiveHost } from "../server";
-import { HOST_STATES, HostBadge, SELF_FENCING } from "../states";
-import { type Action, ACTIONS, ActionDialog } from "./ActionDialog";
+import type { HostCondition } from "../server";
+import { byUrgency, DrainBadge, HOST_STATES, HostBadge, SELF_FENCING } from "../states";
+import { Remaining } from "./Drain";
+import { HOST_ACTIONS, HostDialog } from "./HostDialog";
 
 /** With more hosts, the overview has a row only for those that are not simply up. */
 const ROWS_MAX = 6;
-const MAY_BE_DEAD = new Set(["unreachable", "suspected", "fencing"]);
-
-export type Host = HostCondition & Partial<LiveHost>;
+/** Of the VMs under each host in the overview. */
+const NAMES_IN_SUMMARY = 8;
 
 interface Props {
     cell: Cell;
     viewer: Viewer;
-}
-
-function offered(host: Host, cell: Cell): Action[] {
-    const actions: Action[] = [];
-    if (!host.answers && host.incarnation && MAY_BE_DEAD.has(host.state)) actions.push("confirm-dead");
-    if (host.state === "awaiting-release") actions.push("release");
-    // A host that qf cell reboot has drained may be half upgraded.
-    if (host.drained && !host.drainedForReboot) actions.push("resume");
-    if (!host.drained && host.answers && cell.recovers) actions.push("drain");
-    return actions;
 }
 
 function hostsOf(cell: Cell): Host[] {
@@ -42,7 +33,7 @@ export function HostSummary(props: Props) {
     const rows = isLarge ? hosts.filter((host) => host.state !== "up" || host.drained).slice(0, ROWS_MAX) : hosts;
     return (
         <Panel title="Hosts">
-            <HostTable {...props} hosts={rows} />
+            <HostTable {...props} hosts={rows} names={NAMES_IN_SUMMARY} />
             {isLarge && (
                 <div class="tiles">
                     {props.cell.status.hosts.map((host) => (
@@ -77,35 +68,26 @@ function Tile({ host }: { host: HostCondition }) {
     );
 }
 
-function HostTable({ cell, viewer, hosts }: Props & { hosts: Host[] }) {
-    // Keeps the host as the operator saw it: a confirmation must not carry over to a later incarnation.
-    const [chosen, choose] = useState<{ host: Host; action: Action }>();
+function HostTable({ cell, viewer, hosts, names }: Props & { hosts: Host[]; names?: number }) {
+    const [chosen, choose] = useState<{ host: Host; action: HostAction }>();
     const rows = hosts.map((host) => (
         <Fragment key={host.host}>
             <tr>
                 <HostColumns host={host} />
                 <td>
                     {viewer.mayOperate &&
-                        offered(host, cell).map((action) => (
+                        hostActions(cell, host).map((action) => (
                             <button
                                 key={action}
-                                aria-label={`${ACTIONS[action].label} ${host.host}`}
+                                aria-label={`${HOST_ACTIONS[action].label} ${host.host}`}
                                 onClick={() => choose({ host, action })}
                             >
-                                {ACTIONS[action].label}
+                                {HOST_ACTIONS[action].label}
                             </button>
                         ))}
                 </td>
             </tr>
-            {(host.state !== "up" || host.nextStep) && (
-                <tr class="continued">
-                    <td />
-                    <td colSpan={5} class="text note">
-                        <p>{host.text}</p>
-                        {!cell.status.incidents.some((one) => one.host === host.host) && <Next step={host.nextStep} />}
-                    </td>
-                </tr>
-            )}
+            <Details cell={cell} host={host} names={names} />
         </Fragment>
     ));
     return (
@@ -113,8 +95,28 @@ function HostTable({ cell, viewer, hosts }: Props & { hosts: Host[] }) {
             {rows.length > 0 && (
                 <Table columns={["Host", "State", "VMs", "Lease left", "Self-fencing", ""]}>{rows}</Table>
             )}
-            {chosen && <ActionDialog {...chosen} cell={cell} viewer={viewer} onClose={() => choose(undefined)} />}
+            {chosen && <HostDialog {...chosen} cell={cell} viewer={viewer} onClose={() => choose(undefined)} />}
         </>
+    );
+}
+
+/** What the coordinator says of a host that is not simply up, and the host's VMs. */
+function Details({ cell, host, names }: { cell: Cell; host: Host; names?: number }) {
+    const vms = vmsOn(cell, host.host);
+    if (host.state === "up" && !host.nextStep && !vms.length) return null;
+    return (
+        <tr class="continued">
+            <td />
+            <td colSpan={5} class="text note">
+                {host.state !== "up" && <p>{host.text}</p>}
+                {host.nextStep !== cell.status.nextStep && <Next step={host.nextStep} />}
+                {host.remaining.length ? (
+                    <Remaining cell={cell} host={host} />
+                ) : (
+                    <VmNames vms={vms.sort(byUrgency)} shown={names} more={link("vms", { host: host.host })} />
+                )}
+            </td>
+        </tr>
     );
 }
 
@@ -126,7 +128,7 @@ function HostColumns({ host }: { host: Host }) {
                 <HostLink host={host.host} />
             </th>
             <td>
-                <HostBadge state={host.state} /> {host.drained && <Badge tone="plain">drained</Badge>}{" "}
+                <HostBadge state={host.state} /> <DrainBadge host={host} />{" "}
                 {host.alerts.length > 0 && <Badge tone="warn">{count(host.alerts.length, "alert")}</Badge>}
             </td>
             <td data-label="VMs">

@@ -1,9 +1,9 @@
 import { useEvents, usePolled } from "../api";
-import { time } from "../format";
+import { duration, groupBy, time } from "../format";
 import type { Cell, Viewer } from "../model";
-import { Badge, Listing, Panel } from "../parts";
+import { Badge, Listing, Panel, Table, VmNames } from "../parts";
 import { link } from "../route";
-import type { IncidentList, IncidentSummary } from "../server";
+import type { CellEvent, IncidentList, IncidentSummary } from "../server";
 import { Attention } from "./Attention";
 import { Timeline } from "./Timeline";
 
@@ -52,8 +52,8 @@ export function Incidents({ host, atMs, ...props }: Props & { host: string | nul
     );
 }
 
-function title({ host, planned, atMs }: IncidentSummary): string {
-    return `${host} ${planned ? "was shut down" : "failed"} at ${time(atMs)}`;
+function title({ title, atMs }: IncidentSummary): string {
+    return `${title} at ${time(atMs)}`;
 }
 
 function Incident({ incident, ...props }: Props & { incident: IncidentSummary }) {
@@ -69,8 +69,32 @@ function Incident({ incident, ...props }: Props & { incident: IncidentSummary })
         <div class="stack">
             {(!backMs || incident.down > 0) && <Attention {...props} host={host} />}
             <Panel title={title(incident)} note={note.filter(Boolean).join(" ")}>
+                <Outages cell={props.cell} incident={incident} events={data ?? []} />
                 <Timeline cell={props.cell} events={{ data: events, error }} startMs={atMs} />
             </Panel>
         </div>
+    );
+}
+
+/** Each VM with its own time. Those that were down equally long share a row. */
+function Outages({ cell, incident, events }: { cell: Cell; incident: IncidentSummary; events: CellEvent[] }) {
+    const recorded = new Map(events.map(({ vm, vmName }) => [vm, vmName]));
+    const vms = incident.vms.map(({ vm, downMs }) => ({
+        vm,
+        name: cell.names.get(vm) ?? recorded.get(vm) ?? vm,
+        outage: downMs === null ? "" : duration(Math.round(downMs / 1_000) * 1_000),
+    }));
+    if (!vms.length) return null;
+    return (
+        <Table columns={["Running again after", "VM"]} class="outages">
+            {groupBy(vms, ({ outage }) => outage).map((group) => (
+                <tr key={group[0].outage}>
+                    <td class="name">{group[0].outage || <Badge tone="bad">not back</Badge>}</td>
+                    <th scope="row">
+                        <VmNames vms={group} shown={group.length} />
+                    </th>
+                </tr>
+            ))}
+        </Table>
     );
 }

@@ -1,14 +1,15 @@
 import { useState } from "preact/hooks";
 import { change, type Loaded, useRead, useUsage, withQuery } from "../api";
 import { count, groupBy, memory } from "../format";
-import type { Cell, Viewer } from "../model";
-import { Badge, HostLink, Listing, Panel, VmNames } from "../parts";
+import { type Cell, type Viewer, vmsOn } from "../model";
+import { migrates, takesVms } from "../offers";
+import { HostLink, Listing, Panel, VmNames } from "../parts";
 import { link, useRoute } from "../route";
-import type { HostCondition, HostLoad, LossPlan, PlannedVm } from "../server";
-import { HostBadge } from "../states";
+import type { HostCondition, HostLoad, LossPlan, PlannedVm, VmRef } from "../server";
+import { DrainBadge, HostBadge } from "../states";
 import { Dialog } from "./Dialog";
+import { ACCEPTED, useTaskFinder, VmProgress, type VmRow } from "./Following";
 import { colourOf, CpuBar, MemoryBar } from "./LoadBars";
-import { takesVms } from "./VmActions";
 
 /** A larger cell gets small tiles, without single VMs, and a plan only for the selected host. */
 const DETAILED_MAX = 8;
@@ -28,6 +29,7 @@ export function Load({ cell, viewer }: Props) {
     const lost = hosts.find(({ host, state }) => host === selected && state === "up")?.host;
     const usage = useUsage(cell, detailed ? "*" : lost);
     const plan = usePlan(cell, lost);
+    const mayReturn = viewer.mayOperate && migrates(cell);
     const [home, returnTo] = useState<HostLoad>();
     return (
         <Panel
@@ -51,7 +53,7 @@ export function Load({ cell, viewer }: Props) {
                                     ) : (
                                         <Silent host={host} />
                                     )}
-                                    {load && load.away.length > 0 && viewer.mayOperate && takesVms(cell, load.host) && (
+                                    {load && load.away.length > 0 && mayReturn && takesVms(cell, load.host) && (
                                         <button
                                             aria-label={`Return VMs to ${load.host}`}
                                             onClick={() => returnTo(load)}
@@ -101,13 +103,13 @@ function toggle({ host, plan }: ShapeProps): string {
 
 function Row(props: ShapeProps) {
     const { cell, host, load } = props;
-    const own = usePlan(cell, host.vms && host.state === "up" ? host.host : undefined);
+    const own = usePlan(cell, host.vms && host.state === "up" && !cell.disabled ? host.host : undefined);
     return (
         <>
             <div class="who">
                 <HostLink host={host.host} /> <span class="note">{count(host.vms, "VM")}</span>
                 {host.state !== "up" && <HostBadge state={host.state} />}
-                {host.drained && <Badge tone="plain">drained</Badge>}
+                <DrainBadge host={host} />
             </div>
             <div>
                 <MemoryBar {...props} />
@@ -224,13 +226,29 @@ function Destinations({ cell, lost, plan }: { cell: Cell; lost: string; plan: Lo
 }
 
 function ReturnDialog({ cell, home, ...props }: Props & { home: HostLoad; onClose: () => void }) {
-    const send = () => change(withQuery(`v1/hosts/${home.host}/return`, { cell: cell.cell }), {});
+    const vms = home.away.map((vm) => ({ vm, name: cell.names.get(vm) ?? vm }));
     return (
-        <Dialog {...props} action="Return VMs" subject={home.host} send={send}>
+        <Dialog
+            {...props}
+            action="Return VMs"
+            subject={home.host}
+            send={() => change(cell, `v1/hosts/${home.host}/return`, {})}
+            following={<FollowReturns cell={cell} vms={vms} home={home.host} />}
+        >
             <p>
-                These VMs migrate back, without a restart:{" "}
-                <VmNames vms={home.away.map((vm) => ({ vm, name: cell.names.get(vm) ?? vm }))} />
+                These VMs migrate back, without a restart: <VmNames vms={vms} />
             </p>
         </Dialog>
     );
+}
+
+/** The task of a return ends when the VM arrives. */
+function FollowReturns({ cell, vms, home }: { cell: Cell; vms: VmRef[]; home: string }) {
+    const find = useTaskFinder(cell, 1);
+    const arrived = new Set(vmsOn(cell, home).map(({ vm }) => vm));
+    const row = (vm: VmRef): VmRow =>
+        arrived.has(vm.vm)
+            ? { vm, state: "done", text: `It has returned to ${home}.` }
+            : { ...(find(`return-${vm.vm}-${home}`) ?? ACCEPTED), vm };
+    return <VmProgress rows={vms.map(row)} />;
 }

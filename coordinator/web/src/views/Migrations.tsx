@@ -1,10 +1,7 @@
 import { bytes, duration } from "../format";
 import type { Cell } from "../model";
-import { Badge, HostLink, Panel, Table, VmLink } from "../parts";
+import { HostLink, Panel, Table, VmLink } from "../parts";
 import type { MigrationProgress } from "../server";
-
-/** From here on, the coordinator calls the cell degraded. */
-const HEAVY_THROTTLE_PERCENT = 50;
 
 /** The migrations that are sending memory: all of them, those from and to a host, or that of one VM. */
 export function Migrations({ cell, host, vm }: { cell: Cell; host?: string; vm?: string }) {
@@ -39,11 +36,7 @@ function Migration({ row }: { row: MigrationProgress }) {
             </td>
             <td class="name">{bytes(row.bytesPerSecond)}/s</td>
             <td class="name" data-label="throttle">
-                {row.throttlePercent > HEAVY_THROTTLE_PERCENT ? (
-                    <Badge tone="warn">{row.throttlePercent} %</Badge>
-                ) : (
-                    `${row.throttlePercent} %`
-                )}
+                {row.throttlePercent} %
             </td>
             <td class="text" data-label="time left">
                 {timeLeft(row)}

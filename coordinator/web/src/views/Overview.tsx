@@ -1,7 +1,8 @@
-import { useEvents } from "../api";
+import { type Loaded, useEvents } from "../api";
 import type { Cell, Viewer } from "../model";
 import { Panel } from "../parts";
 import { link } from "../route";
+import type { Task } from "../server";
 import { Alerts } from "./Alerts";
 import { Attention } from "./Attention";
 import { Hosts, HostSummary } from "./Hosts";
@@ -9,15 +10,20 @@ import { Latency } from "./Latency";
 import { Load } from "./Load";
 import { Migrations } from "./Migrations";
 import { Risks } from "./Risks";
+import { OpenTasks } from "./Tasks";
 import { Timeline } from "./Timeline";
 import { Visibility } from "./Visibility";
+import { Vms } from "./Vms";
 
 const EVENTS_READ = 200;
 const EVENTS_SHOWN = 7;
+/** The tables of VMs and of hosts show these as states. The history has them all. */
+const ROUTINE = new Set(["pending", "unreachable", "reachable"]);
 
 interface Props {
     cell: Cell;
     viewer: Viewer;
+    tasks: Loaded<Task[]>;
 }
 
 export function Overview(props: Props) {
@@ -28,6 +34,7 @@ export function Overview(props: Props) {
     return (
         <>
             <Attention {...props} />
+            <OpenTasks tasks={props.tasks} />
             <Migrations cell={cell} />
             <Alerts alerts={cell.status.alerts} />
             <Risks risks={cell.status.risks} />
@@ -52,8 +59,10 @@ export function HostsView({ host, ...props }: Props & { host: string | null }) {
             {host && (
                 <>
                     <Attention {...props} host={host} />
+                    <OpenTasks tasks={props.tasks} host={host} />
                     <Migrations cell={cell} host={host} />
                     <Alerts alerts={cell.status.alerts.filter((alert) => alert.host === host)} />
+                    <Vms {...props} host={host} />
                     <LatestEvents cell={cell} host={host} />
                 </>
             )}
@@ -64,8 +73,7 @@ export function HostsView({ host, ...props }: Props & { host: string | null }) {
 
 function LatestEvents({ cell, host }: { cell: Cell; host?: string }) {
     const { data, error } = useEvents(cell, { host, limit: EVENTS_READ });
-    // Each waiting VM has an event that says the same, and "Affected VMs" names them all.
-    const events = { data: data?.filter((event) => event.kind !== "pending").slice(0, EVENTS_SHOWN), error };
+    const events = { data: data?.filter((event) => !ROUTINE.has(event.kind)).slice(0, EVENTS_SHOWN), error };
     return (
         <Panel title="Latest events">
             <Timeline cell={cell} events={events} />

@@ -10,10 +10,7 @@ export function Risks({ risks }: { risks: RiskSummary }) {
     return (
         <>
             {atRisk > 0 && (
-                <Panel
-                    title={`${count(atRisk, "VM")} at risk`}
-                    note="Running now, but would not come back if the host failed."
-                >
+                <Panel title={`${count(atRisk, "VM")} at risk`}>
                     <Table columns={["Name", "Host", "Reason"]}>
                         {shown.map(({ vm, name, host, detail }) => (
                             <tr key={vm}>
@@ -33,7 +30,7 @@ export function Risks({ risks }: { risks: RiskSummary }) {
             {byOlderAgents > 0 && (
                 <p class="notice warn">
                     Older agents describe {count(byOlderAgents, "VM")}: recovery compares files by name only, and copies
-                    no UEFI variables or TPM state. Upgrade the agents.
+                    no UEFI variables or TPM state.
                 </p>
             )}
         </>

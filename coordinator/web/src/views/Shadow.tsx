@@ -35,12 +35,8 @@ function Withheld({ cell }: { cell: Cell }) {
         ?.flatMap(({ host, withheld = [] }) => withheld.map((action) => ({ host, ...action })))
         .sort((a, b) => Date.parse(b.at) - Date.parse(a.at))
         .slice(0, ROWS_MAX);
-    const shadow = cell.hosts.filter((host) => host.action === "shadow").length;
     return (
-        <Panel
-            title="What the agents would have done"
-            note={`${shadow} of ${cell.hosts.length} hosts report shadow mode. Find the cause of each entry before you enforce.`}
-        >
+        <Panel title="What the agents would have done" note="In shadow mode, in a cooldown, or disarmed or disabled.">
             {gaps}
             <Listing of={{ data, error }} empty="No reporting agent has withheld an action since it started.">
                 {(rows) => (

@@ -24,6 +24,8 @@ export const KINDS: Record<string, [label: string, tone: Tone]> = {
     cancelled: ["cancelled", "plain"],
     requested: ["asked", "plain"],
     "request-failed": ["not done", "bad"],
+    "policy-changed": ["policy", "plain"],
+    drain: ["drain", "plain"],
     "vm-stopped": ["stopped", "plain"],
     "vm-ended": ["ended", "bad"],
     "vm-moved": ["new host", "plain"],

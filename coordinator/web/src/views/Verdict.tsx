@@ -2,9 +2,10 @@ import { useEffect } from "preact/hooks";
 import { count, time } from "../format";
 import type { Live } from "../live";
 import { Next, type Tone } from "../parts";
-import type { CellStatus, Failover, Health } from "../server";
+import type { CellStatus, Health } from "../server";
+import { SEVERITY_TONES } from "../states";
 
-const LINES_SHOWN = 4;
+const FINDINGS_SHOWN = 2;
 const VERDICTS: Record<Health, [word: string, tone: Tone]> = {
     healthy: ["Healthy", "good"],
     degraded: ["Degraded", "warn"],
@@ -21,10 +22,7 @@ export function Verdict({ live }: { live: Live }) {
     if (live.status !== "live" || !live.cell) return <NotConnected live={live} />;
     return (
         <>
-            <Summary
-                status={live.cell.status}
-                inShadow={live.cell.hosts.filter((host) => host.action === "shadow").length}
-            />
+            <Summary status={live.cell.status} />
             {live.cell.warnings.map((warning) => (
                 <p key={warning} class="notice warn">
                     Access: {warning}.
@@ -65,48 +63,32 @@ function OtherCoordinators({ urls }: { urls: string[] }) {
     );
 }
 
-function Summary({ status, inShadow }: { status: CellStatus; inShadow: number }) {
+/** Every sentence is the coordinator's. */
+function Summary({ status }: { status: CellStatus }) {
     const [word, tone] = VERDICTS[status.verdict];
     const { down } = status.vmCounts;
     useTitle(down ? `${count(down, "VM")} down` : word);
-    const lines = status.summary.map((line, i) => (
-        <div key={i}>
-            {i ? <h2>{line}</h2> : <h1>{line}</h1>}
-            <Next step={status.incidents.find((incident) => incident.headline === line)?.nextStep} />
+    const others = status.findings.slice(1).map((finding, i) => (
+        <div key={i} class={`finding ${SEVERITY_TONES[finding.severity]}`}>
+            <p class="text">{finding.text}</p>
+            {finding.nextStep !== status.nextStep && <Next step={finding.nextStep} />}
         </div>
     ));
-    const rest = lines.slice(LINES_SHOWN);
+    const rest = others.slice(FINDINGS_SHOWN);
+    const told = new Set([status.headline, ...status.findings.map(({ text }) => text)]);
     return (
-        <section class={`verdict ${down && tone === "warn" ? "bad" : tone}`} aria-label="Verdict">
+        <section class={`verdict ${tone}`} aria-label="Verdict">
             <strong role="status">{word}</strong>
-            {lines.slice(0, LINES_SHOWN)}
+            <h1>{status.headline}</h1>
+            <Next step={status.nextStep} />
+            {others.slice(0, FINDINGS_SHOWN)}
             {rest.length > 0 && (
                 <details>
-                    <summary>{rest.length} more</summary>
+                    <summary>{count(rest.length, "more finding")}</summary>
                     {rest}
                 </details>
             )}
-            {inShadow > 0 && (
-                <p>
-                    <strong>Shadow mode on {count(inShadow, "host")}:</strong> the agents there only report what they
-                    would do. To protect VMs, run qf cell enforce.
-                </p>
-            )}
-            <p class="note">{outlook(status.failover)}</p>
+            <p class="note">{[...status.summary, status.outlook].filter((line) => !told.has(line)).join(" ")}</p>
         </section>
     );
-}
-
-function outlook({ survives, survivesAtOnce, expectedMs, limit, suspendedForMs, imageLockMs }: Failover): string {
-    if (suspendedForMs) {
-        const end = time(Date.now() + suspendedForMs);
-        return `The hold ends at ${end}. qf cell hold --release ends it sooner on the hosts that answer.`;
-    }
-    if (survives === 0) return `The cell would not recover from another host failure by itself: ${limit}.`;
-    const order = survives > 1 ? ` in turn, or ${survivesAtOnce} at once` : "";
-    const locked = imageLockMs
-        ? `${Math.round(imageLockMs / 1_000)} s for VMs whose image locks NFS must free, and otherwise `
-        : "";
-    const takes = expectedMs ? ` A failover takes about ${locked}${Math.round(expectedMs / 1_000)} s.` : "";
-    return `The cell survives ${count(survives, "more host failure")}${order}.${takes}`;
 }

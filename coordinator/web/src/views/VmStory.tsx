@@ -1,23 +1,36 @@
 import type { ComponentChildren } from "preact";
-import { useEvents, useRead, withQuery } from "../api";
+import { type Loaded, useEvents, useRead, withQuery } from "../api";
 import { time } from "../format";
 import type { Cell, Viewer } from "../model";
 import { Badge, HostLink, Listing, Next, Panel, Table } from "../parts";
-import type { FailedStart, VmStory as Story } from "../server";
+import type { FailedStart, Task, VmStory as Story } from "../server";
 import { HostBadge, VmBadge } from "../states";
 import { Alerts } from "./Alerts";
 import { Migrations } from "./Migrations";
+import { PolicyList } from "./PolicyDialog";
 import { Retry } from "./Retry";
+import { OpenTasks } from "./Tasks";
 import { KindBadge, Timeline } from "./Timeline";
 import { useVmActions } from "./VmActions";
 
-export function VmStory({ cell, viewer, vm }: { cell: Cell; viewer: Viewer; vm: string }) {
+interface Props {
+    cell: Cell;
+    viewer: Viewer;
+    tasks: Loaded<Task[]>;
+    vm: string;
+}
+
+export function VmStory({ cell, viewer, tasks, vm }: Props) {
     // Not every change of a condition is an event, so the story follows the stream's clock.
     const { data, error } = useRead<Story>(
         withQuery(`v1/vms/${encodeURIComponent(vm)}`, { cell: cell.cell }),
         Math.floor(cell.monotonicMs / 2_000),
     );
-    const { buttons, dialog } = useVmActions(cell, viewer);
+    const { catalog, buttons, dialog } = useVmActions(cell, viewer);
+    const id = data?.condition.vm ?? vm;
+    const policy = catalog.data?.policies.get(id);
+    // The catalog is read less often than the list of stopped VMs changes.
+    const isGone = cell.recovers && data?.condition.state === "stopped" && !cell.stopped.some((one) => one.vm === id);
     return (
         <>
             <Listing of={{ data: data && [data], error }} empty="">
@@ -25,8 +38,13 @@ export function VmStory({ cell, viewer, vm }: { cell: Cell; viewer: Viewer; vm: 
                     story && (
                         <>
                             <Condition cell={cell} viewer={viewer} story={story}>
-                                {buttons(story.condition)}
+                                {isGone && <p>The cell knows no definition of it.</p>}
+                                {!isGone && catalog.data?.transient.has(id) && (
+                                    <p>It is transient, so it ceases to exist when it stops.</p>
+                                )}
+                                {!isGone && buttons(story.condition)}
                             </Condition>
+                            <OpenTasks tasks={tasks} vm={id} />
                             <Migrations cell={cell} vm={story.condition.vm} />
                             <FailedStarts
                                 starts={story.failedStarts.filter(
@@ -34,6 +52,11 @@ export function VmStory({ cell, viewer, vm }: { cell: Cell; viewer: Viewer; vm: 
                                 )}
                             />
                             <Alerts alerts={story.condition.alerts} />
+                            {policy && (
+                                <Panel title="Policy">
+                                    <PolicyList policy={policy} />
+                                </Panel>
+                            )}
                             <Steps story={story} />
                             <Verdicts cell={cell} vm={story.condition.vm} />
                         </>
@@ -59,7 +82,7 @@ function Condition({
     return (
         <Panel title={`VM ${condition.name}`}>
             <p class="text">
-                <VmBadge state={condition.state} /> <strong>{headline}</strong>
+                <VmBadge vm={condition} /> <strong>{headline}</strong>
             </p>
             {condition.reason && <p class="text">{condition.reason}</p>}
             <Next step={condition.nextStep} />

@@ -23,7 +23,8 @@ KEEPER = keeper.c keeper_handover.c keeper_shm.c keeper_watchdog.c keeper_holder
 	descriptors.c words.c
 HELPER = helper.c helper_line.c helper_incarnation.c helper_run.c helper_list.c helper_identity.c helper_proc.c \
 	helper_targets.c helper_spawn.c helper_verdict.c helper_found.c helper_blows.c helper_disks.c helper_late.c \
-	helper_reader.c helper_drbd.c helper_sockets.c helper_report.c helper_kernel.c pidfd.c descriptors.c words.c
+	helper_reader.c helper_flush.c helper_drbd.c helper_sockets.c helper_report.c helper_kernel.c pidfd.c \
+	descriptors.c words.c
 POWER = power.c descriptors.c words.c
 HOOK = hook.c hook_files.c hook_ask.c hook_mark.c hook_start.c hook_ticket.c helper_list.c helper_identity.c \
 	helper_proc.c pidfd.c descriptors.c words.c

@@ -71,12 +71,19 @@ static bool marker_failed(const char *action) {
     return refuse("cannot %s %s/" MARKER ": %s", action, run, strerror(errno));
 }
 
-/* A failure undoes nothing: the watchdog is about to reset the host. */
+/* A failure that leaves the marker undoes nothing: the watchdog is about to reset the host. One that leaves none has
+ * changed nothing, and the agent stops the VMs. The marker comes first, for an agent that restarts during the check. */
 static bool freeze(int cgroup) {
-    const int64_t deadline_ns = raw_now() + SETTLE_NS;
-    FILE *marker = chdir(run) == 0 ? fopen(MARKER, "ae") : NULL;
+    const bool is_there = chdir(run) == 0;
+    const bool is_repeated = is_there && access(MARKER, F_OK) == 0;
+    FILE *marker = is_there ? fopen(MARKER, "ae") : NULL;
     if (marker == NULL)
         return marker_failed("write");
+    if (!is_repeated && !check(cgroup)) {
+        (void)unlink(MARKER);
+        return false;
+    }
+    const int64_t deadline_ns = raw_now() + SETTLE_NS;
     if (!filter_close(cgroup, (uint16_t)port))
         return false;
     /* Waits for senders that have passed the hook and not reached a queue. Under nohz_full, only the passes do. */

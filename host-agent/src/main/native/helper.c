@@ -17,6 +17,7 @@
 #include "helper_disks.h"
 #include "helper_identity.h"
 #include "helper_kernel.h"
+#include "helper_late.h"
 #include "helper_line.h"
 #include "helper_run.h"
 #include "pidfd.h"
@@ -38,6 +39,8 @@ static const char help[] =
     "boot and counter must match DIR/incarnation (DIR: /run/quorumfence), or nothing is stopped.\n"
     "VMs after keep= (with vms=all only) are left alone and not looked for.\n"
     "--late: a type of file system whose writes may outlive a killed process, though it is local or FUSE.\n"
+    "--follow UUID.PID.START...: reads no line and kills nothing. Leaves a process behind that flushes\n"
+    "  the cached disks of each such qemu once it has ended. Until then the VM does not count as gone.\n"
     "--kernel, alone: only lists the system calls that this kernel lacks and that have no full fallback.\n"
     "IT KILLS the named VMs, and sets a start barrier for the token. By hand:\n"
     "  . /run/quorumfence/incarnation; echo \"fence v1 boot=$boot counter=$counter token=1 vms=UUID\" |\n"
@@ -64,12 +67,13 @@ static bool tells(int argc, char **argv, int *code) {
     return text != NULL;
 }
 
-static bool parse(int argc, char **argv, struct fence_plan *plan, bool *self) {
+static bool parse(int argc, char **argv, struct fence_plan *plan, bool *self, bool *follow) {
     static const struct option known[] = {
         {"run", required_argument, NULL, 'r'}, {"uri", required_argument, NULL, 'u'},
         {"virsh", required_argument, NULL, 'v'}, {"exe", required_argument, NULL, 'e'},
         {"only", no_argument, NULL, 'o'},      {"late", required_argument, NULL, 'l'},
-        {"self", no_argument, NULL, 's'},      {NULL, 0, NULL, 0},
+        {"self", no_argument, NULL, 's'},      {"follow", no_argument, NULL, 'f'},
+        {NULL, 0, NULL, 0},
     };
     int option;
     opterr = 0; /* one clear line of our own instead */
@@ -91,10 +95,11 @@ static bool parse(int argc, char **argv, struct fence_plan *plan, bool *self) {
                 return false;
             break;
         case 's': *self = true; break;
+        case 'f': *follow = true; break;
         default: return false;
         }
     }
-    return optind == argc && identity_allows_any() && word_is_absolute_path(plan->run) &&
+    return (optind < argc) == *follow && identity_allows_any() && word_is_absolute_path(plan->run) &&
            word_is_absolute_path(plan->virsh);
 }
 
@@ -161,10 +166,21 @@ static int supervise(const struct fence_plan *plan, struct fence_report *report,
     return EXIT_UNAVAILABLE;
 }
 
+static int follow_all(const char *run, char **processes) {
+    for (; *processes != NULL; processes++)
+        if (!late_follow(run, *processes)) {
+            int error = errno;
+            say("qf-fence-helper", "cannot follow %.100s: %s", *processes, strerror(error));
+            return error == EINVAL ? EXIT_BAD_INPUT : EXIT_UNAVAILABLE;
+        }
+    return EXIT_OK;
+}
+
 int main(int argc, char **argv) {
     static struct fence_plan plan = {.run = "/run/quorumfence", .uri = "qemu:///system", .virsh = "/usr/bin/virsh"};
     int64_t start = raw_now();
     bool self = false;
+    bool follow = false;
     int told = EXIT_OK;
     char *line = NULL;
     if (!descriptors_clean() || signal(SIGPIPE, SIG_IGN) == SIG_ERR || signal(SIGHUP, SIG_IGN) == SIG_ERR ||
@@ -174,10 +190,12 @@ int main(int argc, char **argv) {
     }
     if (tells(argc, argv, &told))
         return told;
-    if (!parse(argc, argv, &plan, &self)) {
+    if (!parse(argc, argv, &plan, &self, &follow)) {
         say("qf-fence-helper", "%s", usage);
         return EXIT_BAD_INPUT;
     }
+    if (follow)
+        return follow_all(plan.run, argv + optind);
     const char *wrong = line_read(STDIN_FILENO, start + LINE_NS, &line);
     if (wrong == NULL)
         wrong = line_parse(line, self, &plan.request);

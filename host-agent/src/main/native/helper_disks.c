@@ -20,8 +20,9 @@
 /* Here the kernel holds a killed process until its writes have ended: file systems on a block device, and FUSE. Every
  * other type may let it go, as the clients of NFS, CephFS and SMB do. io=native is no exception: what a guest hands
  * over unaligned, qemu writes by a worker thread all the same. */
-static const char *const waiting_types[] = {"ext2", "ext3", "ext4",  "xfs",  "btrfs", "zfs",     "f2fs", "bcachefs",
-                                            "jfs",  "vfat", "ocfs2", "gfs2", "fuse",  "fuseblk", "overlay"};
+static const char *const local_types[] = {"ext2", "ext3",     "ext4", "xfs",  "btrfs",   "zfs",
+                                          "f2fs", "bcachefs", "jfs",  "vfat", "fuseblk", "overlay"};
+static const char *const shared_types[] = {"ocfs2", "gfs2", "fuse"};
 
 static const char *late_types[MAX_TYPES];
 static unsigned late_count;
@@ -30,7 +31,7 @@ static unsigned late_count;
 static const char *const memory_types[] = {"tmpfs", "devtmpfs", "ramfs", "hugetlbfs", "devpts", "proc", "sysfs",
                                            "rootfs"};
 
-enum mount { MOUNT_PLAIN, MOUNT_MEMORY, MOUNT_LATE };
+enum mount { MOUNT_LOCAL, MOUNT_SHARED, MOUNT_MEMORY, MOUNT_LATE };
 
 static struct {
     uint64_t id;
@@ -58,7 +59,9 @@ static enum mount kind_of_type(char *type) {
     if (is_one_of(type, memory_types, sizeof memory_types / sizeof *memory_types))
         return MOUNT_MEMORY;
     type[strcspn(type, ".")] = '\0'; /* fuse.glusterfs is FUSE */
-    return is_one_of(type, waiting_types, sizeof waiting_types / sizeof *waiting_types) ? MOUNT_PLAIN : MOUNT_LATE;
+    if (is_one_of(type, shared_types, sizeof shared_types / sizeof *shared_types))
+        return MOUNT_SHARED;
+    return is_one_of(type, local_types, sizeof local_types / sizeof *local_types) ? MOUNT_LOCAL : MOUNT_LATE;
 }
 
 /* "36 35 0:52 / /mnt/vms rw,noatime shared:1 - nfs4 server:/export rw": the type stands behind the lone dash. */
@@ -90,21 +93,27 @@ static bool starts_with(const char *text, const char *head) { return strncmp(tex
 
 /* A mount that is not there any more was perhaps taken away while it hung (umount -l). */
 static enum mount kind_of(uint64_t mount) {
-    for (unsigned i = 0; i < mount_count; i++)
+    /* The VM's own first: a follower has read the host's long ago, and Linux uses an id again. */
+    for (unsigned i = mount_count; i-- > 0;)
         if (mounts[i].id == mount)
             return mounts[i].kind;
     return MOUNT_LATE;
 }
 
-static bool is_late(const char *path, const char *link, uint64_t mount, bool uring) {
+static enum mount kind_of_file(const char *path, const char *link, uint64_t mount) {
     struct stat st;
     if (starts_with(link, "/memfd:") || starts_with(link, "/dmabuf:"))
-        return false;
+        return MOUNT_MEMORY;
     /* Looking at a device's node touches no disk. */
     if (starts_with(link, "/dev/"))
-        return uring && stat(path, &st) == 0 && S_ISBLK(st.st_mode);
-    enum mount kind = kind_of(mount);
-    return kind == MOUNT_LATE || (uring && kind == MOUNT_PLAIN);
+        return stat(path, &st) == 0 && S_ISBLK(st.st_mode) ? MOUNT_SHARED : MOUNT_MEMORY;
+    return kind_of(mount);
+}
+
+static unsigned risks_of(enum mount kind, uint64_t flags, bool uring) {
+    bool late = kind == MOUNT_LATE || (uring && kind != MOUNT_MEMORY);
+    bool cached = (flags & O_DIRECT) == 0 && (kind == MOUNT_LATE || kind == MOUNT_SHARED);
+    return (late ? RISK_LATE : 0) | (cached ? RISK_CACHED : 0);
 }
 
 /* Of any disk: what is plugged into a running VM stands in no argument, and is driven as the others are. */
@@ -140,7 +149,7 @@ static bool read_info(pid_t pid, uint64_t fd, uint64_t *flags, uint64_t *mount) 
 }
 
 /* False: as above. */
-static bool judge(pid_t pid, uint64_t fd, bool uring, bool *late) {
+static bool judge(pid_t pid, uint64_t fd, bool uring, unsigned *risks) {
     char path[96];
     char link[4096];
     uint64_t flags = 0;
@@ -150,28 +159,29 @@ static bool judge(pid_t pid, uint64_t fd, bool uring, bool *late) {
     if (length < 0)
         return false;
     link[length] = '\0';
-    *late = false;
     if (link[0] != '/')
         return true; /* a pipe, a socket */
     if (!read_info(pid, fd, &flags, &mount))
         return false;
     /* A disk is read as well; what is only written is a log. */
-    *late = (flags & O_ACCMODE) == O_RDWR && is_late(path, link, mount, uring);
+    if ((flags & O_ACCMODE) == O_RDWR)
+        *risks = risks_of(kind_of_file(path, link, mount), flags, uring);
     return true;
 }
 
-bool disks_read(pid_t pid, struct disks *disks) {
+bool disks_read(pid_t pid, unsigned risks, struct disks *disks) {
     static unsigned of_host;
     char path[64];
     const struct dirent *entry;
     disks->count = 0;
+    disks->risks = 0;
     mount_count = of_host;
     if (of_host == 0) {
         add_mounts(1); /* libvirt opens some files for its VMs, and gives them mounts of their own */
         of_host = mount_count;
     }
     add_mounts(pid);
-    const bool uring = uses_uring(pid);
+    const bool uring = (risks & RISK_LATE) && uses_uring(pid);
     (void)snprintf(path, sizeof path, "/proc/%ld/fd", (long)pid);
     DIR *fds = opendir(path);
     if (fds == NULL)
@@ -179,15 +189,16 @@ bool disks_read(pid_t pid, struct disks *disks) {
     bool told = true;
     while (told && (errno = 0, entry = readdir(fds)) != NULL) {
         uint64_t fd = 0;
-        bool late = false;
+        unsigned found = 0;
         if (!word_number(entry->d_name, &fd))
             continue; /* "." and ".." */
-        if (!judge(pid, fd, uring, &late))
+        if (!judge(pid, fd, uring, &found))
             told = errno == ENOENT || errno == ESRCH; /* closed meanwhile */
-        else if (late && disks->count < DISKS_MAX)
+        else if ((found & risks) && disks->count < DISKS_MAX)
             disks->fds[disks->count++] = (int)fd;
         else
-            told = !late;
+            told = (found & risks) == 0;
+        disks->risks |= found;
     }
     told = told && (errno == 0 || errno == ENOENT || errno == ESRCH);
     (void)closedir(fds); /* only read from */

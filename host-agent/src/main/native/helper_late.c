@@ -12,7 +12,9 @@
 #include <unistd.h>
 
 #include "descriptors.h"
+#include "exits.h"
 #include "helper_disks.h"
+#include "helper_flush.h"
 #include "helper_note.h"
 #include "helper_reader.h"
 #include "pidfd.h"
@@ -27,12 +29,6 @@ static struct watched {
     int pidfd;
 } watched[LISTING_MAX];
 static unsigned watched_count;
-
-static void nap(int64_t ns) {
-    struct timespec left = {.tv_sec = ns / QF_NS_PER_S, .tv_nsec = ns % QF_NS_PER_S};
-    while (nanosleep(&left, &left) != 0 && errno == EINTR)
-        continue;
-}
 
 static int open_notes(const char *run, bool make) {
     int dir = open(run, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -123,7 +119,7 @@ bool late_watch(const char *run, const struct targets *targets, unsigned first) 
     bool all = true;
     for (unsigned i = first; i < targets->count && all; i++) {
         const struct target *vm = &targets->items[i];
-        bool told = disks_read(vm->identity.pid, &disks);
+        bool told = disks_read(vm->identity.pid, RISK_LATE | RISK_CACHED, &disks);
         if ((told && disks.count == 0) || pidfd_ended(vm->pidfd))
             continue;
         if (notes < 0)
@@ -135,6 +131,27 @@ bool late_watch(const char *run, const struct targets *targets, unsigned first) 
     if (all)
         await_readers(known);
     return all;
+}
+
+bool late_follow(const char *run, const char *process) {
+    char name[NAME_CHARS];
+    struct identity vm = {0};
+    if (!parse_name(process, vm.uuid, &vm.pid) || !word_number(strrchr(process, '.') + 1, &vm.start)) {
+        errno = EINVAL;
+        return false;
+    }
+    name_of(&vm, name);
+    strcat(name, FOLLOWER_SUFFIX);
+    int notes = open_notes(run, true);
+    if (notes < 0)
+        return false;
+    pid_t follower = fork();
+    if (follower == 0 && descriptors_detach())
+        flush_follow(notes, name, vm.pid, vm.start);
+    if (follower == 0)
+        _exit(EXIT_UNAVAILABLE);
+    (void)close(notes); /* only opened through */
+    return follower > 0;
 }
 
 /* The next note of a VM that was asked for. NULL: there is none, or (errno) it cannot be told. */

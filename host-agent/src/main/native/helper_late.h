@@ -10,6 +10,10 @@
  * would be forgotten. */
 bool late_watch(const char *run, const struct targets *targets, unsigned first);
 
+/* Starts a follower of the process "UUID.PID.START", which flushes its cached disks whatever ends it. It has a note of
+ * its own from now on. False: errno. */
+bool late_follow(const char *run, const char *process);
+
 /* Is there a note of a VM that was asked for? Also when that cannot be told. */
 bool late_left(const char *run, const struct fence_request *request);
 

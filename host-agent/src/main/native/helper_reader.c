@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -9,20 +10,14 @@
 
 #include "descriptors.h"
 #include "exits.h"
+#include "helper_flush.h"
 #include "helper_note.h"
 #include "helper_proc.h"
 #include "pidfd.h"
 #include "rawclock.h"
 
-#define FLIGHT_NS (1 * QF_NS_PER_S) /* T_flight: what the kernel has sent has landed by then */
 /* A VM that lives when no helper has come for as long was spared. libvirt's SIGKILL comes 10 s after its SIGTERM. */
 #define SPARED_MS 30000
-
-static void nap(int64_t ns) {
-    struct timespec left = {.tv_sec = ns / QF_NS_PER_S, .tv_nsec = ns % QF_NS_PER_S};
-    while (nanosleep(&left, &left) != 0 && errno == EINTR)
-        continue;
-}
 
 /* Whatever comes of it: the kernel has given it back. */
 static void read_block(int fd) {
@@ -31,14 +26,10 @@ static void read_block(int fd) {
         nap(100 * QF_NS_PER_MS);
 }
 
-/* What the page cache holds is written back first. The read goes through the cache: before such a one the NFS client
- * waits for every direct write to the file, also for those of a killed process. Before a direct one it would not. */
+/* The read goes through the emptied cache: before such a one the NFS client waits for every direct write to the file,
+ * also for those of a killed process. Before a direct one it would not. */
 static void read_behind_writes(int fd) {
-    int flags = fcntl(fd, F_GETFL);
-    (void)fsync(fd);                             /* failed or not, it is over */
-    (void)fcntl(fd, F_SETFL, flags & ~O_DIRECT); /* the VM has ended: nobody else uses this descriptor */
-    /* Else the cache would answer. All of it: the kernel drops no folio of which a part was not meant. */
-    (void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+    (void)fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) & ~O_DIRECT); /* the VM has ended: nobody else uses this descriptor */
     read_block(fd);
 }
 
@@ -82,15 +73,6 @@ static int hold(const struct target *vm, struct disks *disks) {
     return 0;
 }
 
-/* For people, and for the answers of later helpers. */
-static void tell(int note, int error) {
-    char word[64];
-    int length = error == 0 ? snprintf(word, sizeof word, "reader=%ld\n", (long)getpid())
-                            : snprintf(word, sizeof word, "errno=%d\n", error);
-    ssize_t written = ftruncate(note, 0) == 0 ? pwrite(note, word, (size_t)length, 0) : 0;
-    (void)written; /* it only tells */
-}
-
 static void let_go(const struct disks *disks) {
     for (unsigned i = 0; i < disks->count; i++)
         (void)close(disks->fds[i]); /* only read from */
@@ -129,17 +111,26 @@ _Noreturn void reader_run(const struct note *note, const struct target *vm, stru
     if (!note_lock(note->fd, NOTE_READER, F_WRLCK))
         _exit(EXIT_OK); /* that of another helper was quicker */
     int error = setsid() < 0 ? errno : hold(vm, disks);
-    tell(note->fd, error);
+    note_tell(note->fd, error);
     if (error != 0)
         _exit(EXIT_UNAVAILABLE); /* the note stays: nothing will prove that these writes have ended */
     (void)note_lock(note->fd, NOTE_READY, F_WRLCK); /* nobody else asks for it */
     if (!await_end(note, vm))
         _exit(EXIT_OK);
-    for (unsigned i = 0; i < disks->count; i++)
-        read_behind_writes(disks->fds[i]);
+    bool written = true;
+    for (unsigned i = 0; i < disks->count; i++) {
+        written = flush_file(disks->fds[i]) && written;
+        if (disks->risks & RISK_LATE)
+            read_behind_writes(disks->fds[i]);
+    }
     /* Behind the reads: what the kernel had held back until the storage answered it sends with them. */
-    nap(FLIGHT_NS);
+    if (!written || (disks->risks & RISK_LATE))
+        nap(FLIGHT_NS);
     /* Before the note goes: with the last descriptor of a disk goes qemu's lock on it, which the next start wants. */
     let_go(disks);
+    /* The follower has to open the disks anew, which a lost storage may never allow. */
+    char followed[NAME_MAX + 1];
+    (void)snprintf(followed, sizeof followed, "%s" FOLLOWER_SUFFIX, note->name);
+    (void)unlinkat(note->dir, followed, 0); /* there may be none */
     _exit(unlinkat(note->dir, note->name, 0) == 0 ? EXIT_OK : EXIT_UNAVAILABLE);
 }

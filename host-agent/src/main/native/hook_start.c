@@ -1,9 +1,12 @@
 #include "hook_start.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "descriptors.h"
@@ -86,6 +89,29 @@ static bool disks_are_free(const struct hook_conf *conf, bool incoming, struct o
     return false;
 }
 
+static bool has(const char *from, const char *to, const char *text) {
+    return memmem(from, (size_t)(to - from), text, strlen(text)) != NULL;
+}
+
+/* A block device keeps its pages while anything has it open, such as the map of a partition, and another host may have
+ * written it since. Shared file systems notice that themselves, and so does qemu after a migration. */
+static void drop_stale_pages(void) {
+    char path[PATH_MAX];
+    struct stat st;
+    for (const char *at = xml_text(), *end; (at = strstr(at, "<disk ")) && (end = strstr(at, "</disk>")); at = end) {
+        if (has(at, end, " cache='none'") || has(at, end, " cache='directsync'"))
+            continue;
+        while ((at = memmem(at + 1, (size_t)(end - at), "='/dev/", strlen("='/dev/"))) != NULL) {
+            (void)snprintf(path, sizeof path, "%.*s", (int)strcspn(at + 2, "'"), at + 2);
+            int fd = stat(path, &st) == 0 && S_ISBLK(st.st_mode) ? open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC) : -1;
+            if (fd < 0)
+                continue; /* then nobody has it open, or qemu will fail too */
+            (void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED); /* cannot fail on a block device */
+            (void)close(fd);
+        }
+    }
+}
+
 void begin_start(const struct hook_conf *conf, struct outcome *outcome) {
     char line[160];
     /* Libvirt reads our output to its end, and looking at processes may hang in the kernel. */
@@ -99,6 +125,8 @@ void begin_start(const struct hook_conf *conf, struct outcome *outcome) {
     remains = remains < 0 ? 1 : remains;
     if (!disks_are_free(conf, incoming, outcome))
         return;
+    if (!incoming)
+        drop_stale_pages();
     (void)snprintf(line, sizeof line, "start v1 vm=%s incoming=%d remains=%" PRId64 " asked=%" PRId64, outcome->uuid,
                    incoming ? 1 : 0, remains, outcome->since_ns);
     uint64_t reservation = ask(conf, line, incoming, outcome);

@@ -175,7 +175,7 @@ static int run(struct keeper_options *options, struct keeper_page *page, int rea
         return EXIT_UNAVAILABLE;
     /* The old one has just fed, and will not again. Nothing that might wait comes before ours. */
     if (options->take_over)
-        (void)keeper_tick(page->shm, &options->watchdog); /* a stop that it obeyed is seen by the loop again */
+        (void)keeper_tick(page->shm, &options->watchdog, true); /* the loop sees a stop again */
     publish(page->shm, &options->watchdog, options->take_over);
     if (!keeper_door_open(&door, options->shm, &why))
         say("qf-keeper", "no newer keeper can take over from this one: %s", why);

@@ -139,7 +139,8 @@ bool keeper_door_look(struct keeper_door *door, const struct keeper_page *page,
     }
     /* The peers of an armed host count on the lead, so a keeper of an earlier release does not get its device. */
     bool armed = atomic_load(&page->shm->expiry_ns) != KEEPER_NO_EXPIRY;
-    if (n != 1 || !(word == word_ready_lead || (word == word_ready && !armed))) {
+    bool idle = (atomic_load(&page->shm->flags) & KEEPER_FLAG_IDLE) != 0;
+    if (n != 1 || idle || !(word == word_ready_lead || (word == word_ready && !armed))) {
         show_out(door); /* nothing has changed */
         return false;
     }

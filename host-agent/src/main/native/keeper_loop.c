@@ -22,6 +22,14 @@ static void set_flag(struct keeper_shm *shm, uint64_t flag, bool on) {
         atomic_store(&shm->flags, wanted); /* load and store apart: nobody else writes this word */
 }
 
+static bool is_idle(struct keeper_shm *shm) {
+    return (atomic_load(&shm->flags) & KEEPER_FLAG_IDLE) != 0;
+}
+
+static void show_open(struct keeper_shm *shm, const struct keeper_watchdog *watchdog) {
+    set_flag(shm, KEEPER_FLAG_OPEN, watchdog->fd >= 0 && !is_idle(shm));
+}
+
 static int64_t now_of(clockid_t clock) {
     struct timespec t;
     return clock_gettime(clock, &t) == 0 ? t.tv_sec * QF_NS_PER_S + t.tv_nsec : 0;
@@ -84,12 +92,34 @@ bool keeper_may_open(struct keeper_shm *shm) {
  * again, so it stays at one. */
 static void feed(struct keeper_shm *shm, struct keeper_watchdog *watchdog) {
     bool fed = keeper_watchdog_feed(watchdog);
-    set_flag(shm, KEEPER_FLAG_OPEN, watchdog->fd >= 0);
+    show_open(shm, watchdog);
     if (!fed)
         return;
     atomic_store_explicit(&shm->last_feed_ns, raw_now(), memory_order_release);
     atomic_store_explicit(&shm->feeds, atomic_load_explicit(&shm->feeds, memory_order_relaxed) + 1,
                           memory_order_release);
+}
+
+static bool may_idle(struct keeper_shm *shm) {
+    return atomic_load(&shm->idle_request) == 1 && atomic_load(&shm->expiry_ns) == KEEPER_NO_EXPIRY &&
+           raw_now() >= atomic_load(&shm->tested_until_ns);
+}
+
+/* Both sides store first and look second, as for the orderly stop: an agent that has withdrawn its request and then
+ * finds the OPEN flag has a watchdog that runs. One store exchanges the flags, so the agent always finds one. */
+static void idle_or_wake(struct keeper_shm *shm, struct keeper_watchdog *watchdog, bool is_allowed) {
+    uint64_t flags = atomic_load(&shm->flags);
+    uint64_t exchanged = flags ^ (KEEPER_FLAG_OPEN | KEEPER_FLAG_IDLE);
+    bool idles = is_allowed && may_idle(shm);
+    if (idles && (flags & KEEPER_FLAG_OPEN) != 0) {
+        atomic_store(&shm->flags, exchanged);
+        if (may_idle(shm))
+            keeper_watchdog_idle(watchdog);
+        else
+            atomic_store(&shm->flags, flags);
+    } else if (!idles && is_idle(shm) && keeper_watchdog_wake(watchdog)) {
+        atomic_store(&shm->flags, exchanged);
+    }
 }
 
 /* Orderly stop. Race closed here: the agent arms (stores an expiry) while we are about to disarm. Both sides store
@@ -111,7 +141,7 @@ static bool stop(struct keeper_shm *shm, struct keeper_watchdog *watchdog, bool 
         atomic_store(&shm->keeper_pid, 0);
         return true;
     }
-    set_flag(shm, KEEPER_FLAG_OPEN, watchdog->fd >= 0);
+    show_open(shm, watchdog);
     return false;
 }
 
@@ -125,13 +155,14 @@ static void note_tick(struct keeper_shm *shm) {
     atomic_store_explicit(&shm->tick_ns, now, memory_order_release);
 }
 
-bool keeper_tick(struct keeper_shm *shm, struct keeper_watchdog *watchdog) {
+bool keeper_tick(struct keeper_shm *shm, struct keeper_watchdog *watchdog, bool hands_over) {
     uint64_t incarnation = 0;
     enum keeper_decision decision = decide(shm, &incarnation);
     if (decision == KEEPER_FEED)
         feed(shm, watchdog);
     else if (decision == KEEPER_LATCH)
         latch(shm, incarnation);
+    idle_or_wake(shm, watchdog, decision == KEEPER_FEED && !hands_over);
     note_tick(shm);
     return stop(shm, watchdog, decision != KEEPER_FEED);
 }
@@ -148,7 +179,7 @@ static struct timespec next_period(struct keeper_shm *shm, const struct keeper_w
 }
 
 void keeper_loop(const struct keeper_page *page, struct keeper_watchdog *watchdog, struct keeper_door *door) {
-    while (!keeper_tick(page->shm, watchdog)) {
+    while (!keeper_tick(page->shm, watchdog, door->guest >= 0)) {
         /* Behind the tick: the successor's first one comes a period later at most. */
         if (keeper_door_look(door, page, watchdog))
             return;

@@ -15,8 +15,9 @@ int64_t keeper_period_ns(uint64_t timeout_ms);
  * then, if it was not yet) and the reset is owed. */
 bool keeper_may_open(struct keeper_shm *shm);
 
-/* One look at the page, and a feed if it is due. True: stopped in order. */
-bool keeper_tick(struct keeper_shm *shm, struct keeper_watchdog *watchdog);
+/* One look at the page, and a feed if it is due. A watchdog that is handed over does not idle, because the other
+ * keeper would not know that. True: stopped in order. */
+bool keeper_tick(struct keeper_shm *shm, struct keeper_watchdog *watchdog, bool hands_over);
 
 /* Returns after an orderly disarm, or once a newer keeper has taken page and watchdog over: then neither is ours. */
 void keeper_loop(const struct keeper_page *page, struct keeper_watchdog *watchdog, struct keeper_door *door);

@@ -25,6 +25,7 @@
 #define KEEPER_FLAG_ZERO_LATCHED UINT64_C(4) /* expired while the agent had not named an incarnation yet */
 #define KEEPER_FLAG_NOWAYOUT UINT64_C(8)     /* the driver never disarms: there is no orderly stop */
 #define KEEPER_FLAG_LEADS UINT64_C(16)       /* it obeys lead_ns; a keeper of an earlier release clears this */
+#define KEEPER_FLAG_IDLE UINT64_C(32)        /* in place of OPEN: the watchdog is stopped, or has its longest timeout */
 
 #define KEEPER_BOOT_UNKNOWN UINT64_C(0)
 #define KEEPER_BOOT_ORDINARY UINT64_C(1)
@@ -58,6 +59,8 @@ struct keeper_shm {
     _Atomic int64_t moved_ns;        /* 192 AGENT, often: when its core last took a step; for the fence helper */
     _Atomic int64_t awake_ns;        /* 200 AGENT, often: when its core went on after a pause of a second or more */
     _Atomic int64_t lead_ns;         /* 208 AGENT: how long before the expiry the feeding ends */
+    _Atomic uint64_t idle_request;   /* 216 AGENT: 1 = nobody relies on the watchdog */
+    _Atomic int64_t tested_until_ns; /* 224 DOCTOR: the watchdog runs until then all the same */
 };
 
 _Static_assert(ATOMIC_LLONG_LOCK_FREE == 2 && ATOMIC_LONG_LOCK_FREE == 2, "shared words must be lock-free");

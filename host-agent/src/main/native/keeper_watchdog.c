@@ -13,6 +13,9 @@
 
 #include "keeper_holder.h"
 
+/* ipmi_watchdog takes any number, and wraps around at 6553 s. */
+#define LONGEST_TIMEOUT_S 6000
+
 /* Any byte feeds a watchdog, 'V' excepted: that one announces an orderly close. */
 static const char feed_byte = '.';
 static const char disarm_byte = 'V';
@@ -208,7 +211,53 @@ static bool clears_pretimeout(struct keeper_watchdog *watchdog) {
     return true;
 }
 
+/* ipmi_watchdog reports a failed command to its BMC only for a timeout, which it sends together with the state. */
+static bool restores_timeout(const struct keeper_watchdog *watchdog) {
+    int seconds = (int)(watchdog->timeout_ms / 1000);
+    if (ioctl(watchdog->fd, WDIOC_SETTIMEOUT, &seconds) != 0 && errno != ENOTTY && errno != EOPNOTSUPP &&
+        errno != EINVAL)
+        return false;
+    return ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) == 0 && (uint64_t)seconds * 1000 == watchdog->timeout_ms;
+}
+
+static bool set_option(const struct keeper_watchdog *watchdog, int option) {
+    return ioctl(watchdog->fd, WDIOC_SETOPTIONS, &option) == 0;
+}
+
+/* No ioctl tells the longest timeout, so this searches for it. The last one that the driver accepts stands. */
+static void lengthen(const struct keeper_watchdog *watchdog) {
+    int accepted = (int)(watchdog->timeout_ms / 1000);
+    for (int refused = LONGEST_TIMEOUT_S + 1; refused - accepted > 1;) {
+        int tried = (accepted + refused) / 2;
+        int seconds = tried;
+        if (ioctl(watchdog->fd, WDIOC_SETTIMEOUT, &seconds) == 0)
+            accepted = tried;
+        else
+            refused = tried;
+    }
+}
+
+void keeper_watchdog_idle(struct keeper_watchdog *watchdog) {
+    if (watchdog->kind == KEEPER_KIND_FIFO) {
+        watchdog->is_stopped = keeper_watchdog_disarm(watchdog);
+        return;
+    }
+    watchdog->was_disabled = !watchdog->nowayout && set_option(watchdog, WDIOS_DISABLECARD);
+    watchdog->is_stopped = watchdog->was_disabled && restores_timeout(watchdog);
+    if (!watchdog->is_stopped)
+        lengthen(watchdog);
+}
+
+bool keeper_watchdog_wake(struct keeper_watchdog *watchdog) {
+    watchdog->is_stopped = false;
+    if (watchdog->kind == KEEPER_KIND_FIFO)
+        return keeper_watchdog_feed(watchdog);
+    return (!watchdog->was_disabled || set_option(watchdog, WDIOS_ENABLECARD)) && restores_timeout(watchdog);
+}
+
 bool keeper_watchdog_feed(struct keeper_watchdog *watchdog) {
+    if (watchdog->is_stopped)
+        return false;
     if (watchdog->fd < 0 && watchdog->kind == KEEPER_KIND_FIFO)
         try_fifo(watchdog);
     if (watchdog->fd < 0 || clears_pretimeout(watchdog))

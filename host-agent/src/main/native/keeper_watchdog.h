@@ -16,6 +16,8 @@ struct keeper_watchdog {
     bool accept_softdog; /* the kernel's software watchdog counts as one */
     bool nowayout;       /* its driver never disarms */
     bool pretimeout_checked;
+    bool was_disabled; /* by the last keeper_watchdog_idle */
+    bool is_stopped;   /* that is confirmed, so it is not fed */
     uint64_t boot_status;
     char identity[KEEPER_IDENTITY_SIZE];
     int fd; /* -1: not open */
@@ -27,6 +29,13 @@ bool keeper_watchdog_open(struct keeper_watchdog *watchdog, const char **why);
 /* Writes one byte; opens a FIFO again whose reader has come (back). True: the watchdog got it. The first call clears
  * a device's pretimeout instead, if it has one. */
 bool keeper_watchdog_feed(struct keeper_watchdog *watchdog);
+
+/* Stops it, and keeps a device open, so that no other program takes it. One that cannot be stopped gets its longest
+ * timeout, and is fed on. */
+void keeper_watchdog_idle(struct keeper_watchdog *watchdog);
+
+/* True: it runs with its timeout again. */
+bool keeper_watchdog_wake(struct keeper_watchdog *watchdog);
 
 /* 'V' and close. False: the watchdog did not take it and is still open, it must be fed on. */
 bool keeper_watchdog_disarm(struct keeper_watchdog *watchdog);

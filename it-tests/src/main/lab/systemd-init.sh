@@ -69,7 +69,7 @@ boot() {
         mkdir /run/systemd
         exec "$@"' sh systemd-nspawn --boot --quiet --directory="$TOP" --machine="$HOST" --register=no --keep-unit \
         --console=read-only --resolv-conf=off --timezone=off --link-journal=no \
-        --capability=CAP_IPC_LOCK,CAP_NET_ADMIN --system-call-filter=pidfd_getfd \
+        --capability=CAP_IPC_LOCK,CAP_NET_ADMIN --system-call-filter=pidfd_getfd --system-call-filter=bpf \
         --rlimit=NOFILE="$(ulimit -Hn)" --rlimit=MEMLOCK="$(prlimit --memlock --noheadings --output HARD --raw |
             sed s/unlimited/infinity/)" \
         --bind="$BOX/watchdog:/dev/qf-watchdog" "${cover[@]}" \

@@ -72,7 +72,15 @@ class Filter(Case):
         self.assertNotEqual(state(vm), "T")
         self.assertFalse(MARKER.exists())
 
+    def test_changes_nothing_where_the_check_fails(self):
+        vm = self.vm("3<>/dev/full")
+        self.assertIn(f"VM {UUID} uses the device /dev/full", HOST.qf_freeze("freeze"))
+        self.assertTrue(self.passes(SERVER, 0, 2049))
+        self.assertNotEqual(state(vm), "T")
+        self.assertFalse(MARKER.exists())
+
     def test_stays_closed_after_a_failure(self):
+        self.assertEqual(HOST.qf_freeze("freeze"), "ok")
         self.vm("3<>/dev/full")
         self.assertIn(f"VM {UUID} uses the device /dev/full", HOST.qf_freeze("freeze"))
         self.assertFalse(self.passes(SERVER, 0, 2049))

@@ -1,13 +1,13 @@
 package io.quorumfence.bench;
 
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.DiskFacts;
-import io.quorumfence.agent.host.HostVms;
-import io.quorumfence.agent.host.disk.Disks;
-import io.quorumfence.agent.vmdisk.DiskWatch;
-import io.quorumfence.agent.vmdisk.core.DiskAlert;
-import io.quorumfence.agent.vmdisk.core.DiskSettings;
-import io.quorumfence.agent.vmdisk.core.DiskSight;
+import io.quorumfence.agent.disk.Disks;
+import io.quorumfence.agent.diskwatch.DiskWatch;
+import io.quorumfence.agent.diskwatch.core.DiskAlert;
+import io.quorumfence.agent.diskwatch.core.DiskSettings;
+import io.quorumfence.agent.diskwatch.core.DiskView;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.DiskFacts;
+import io.quorumfence.agent.libvirt.HostVms;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.StorageCare;
 import io.quorumfence.lab.ground.Checkout;
@@ -81,8 +81,7 @@ final class DisksBench implements Callable<Integer> {
         cell.powerOnAll();
         cell.run(10_000);
         AgentState agent = Objects.requireNonNull(cell.host(0).agent.state());
-        DiskSight sight = new DiskSight(
-                DiskFacts.of(agent, cell.host(0).nowNs()), (vm, host) -> true, vm -> false, Long.MAX_VALUE);
+        DiskView view = new DiskView(DiskFacts.of(agent, cell.host(0).nowNs()), vm -> false, Long.MAX_VALUE);
         CompletableFuture<List<DiskAlert>> raised = new CompletableFuture<>();
         String uri = "test://" + node(dir);
         try (WatchedGuests guests = new WatchedGuests(uri);
@@ -92,7 +91,7 @@ final class DisksBench implements Callable<Integer> {
                                 uri,
                                 checkout.hostPrograms().resolve("qf-lane"),
                                 System::nanoTime,
-                                () -> sight,
+                                () -> view,
                                 new Disks(Map.of(
                                         "qf-lane", checkout.hostPrograms().resolve("qf-lane"))),
                                 new HostVms(uri),

@@ -7,10 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorumfence.config.Profile;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
-import io.quorumfence.coordinator.agents.AgentAddress;
-import io.quorumfence.coordinator.agents.AgentLimits;
-import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.cell.AgentAddress;
+import io.quorumfence.coordinator.cell.AgentLimits;
+import io.quorumfence.coordinator.cell.TlsFiles;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.lab.ground.Checkout;
@@ -158,7 +159,7 @@ final class PermitsBench implements Callable<Integer> {
                         tls.resolve("ca.pem"), tls.resolve("coordinator-lab.pem"), tls.resolve("coordinator-lab.key")),
                 history.resolve("history.db"),
                 Duration.ofMinutes(2),
-                new CoordinatorConfig.Throttle(0, 0, Duration.ofMinutes(30)),
+                new GatePolicy.Throttle(0, 0, Duration.ofMinutes(30).toNanos()),
                 new CoordinatorConfig.Polling(Duration.ofSeconds(1), Duration.ofMillis(100)),
                 AgentLimits.standard(),
                 new AccessConfig(null, null, null, Map.of(), Role.OPERATE, AccessConfig.DEFAULT_REQUESTS_PER_SECOND),

@@ -1,6 +1,6 @@
 package io.quorumfence.bench;
 
-import io.quorumfence.agent.effect.storage.StorageLanes;
+import io.quorumfence.agent.storage.StorageWorkers;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.lab.ground.LabException;
 import io.quorumfence.model.HostId;
@@ -26,13 +26,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** One host's register on its real lanes, without the rest of an agent: nothing else reads or writes meanwhile. */
+/** One host's register on its real workers, without the rest of an agent: nothing else reads or writes meanwhile. */
 final class Proposer implements AutoCloseable {
     private static final long LIMIT_S = 120;
 
     private final CellConfig config;
     private final Register register;
-    private final StorageLanes lanes;
+    private final StorageWorkers workers;
     private final BlockingQueue<Observation> inbox = new LinkedBlockingQueue<>();
     private final Map<StorageId, RegisterWant> inFlight = new HashMap<>();
     private long lastOp;
@@ -48,8 +48,8 @@ final class Proposer implements AutoCloseable {
         this.config = config;
         register = new Register(
                 config.host(), config.hosts(), config.storageIds(), BlockRoom.unknown(StorageBlocks::bytesOf));
-        lanes = new StorageLanes(config, keys, natives, run, System::nanoTime, inbox::add, () -> {});
-        lanes.start();
+        workers = new StorageWorkers(config, keys, natives, run, System::nanoTime, inbox::add, () -> {});
+        workers.start();
         for (int open = 0; open < config.storages().size(); open++) {
             if (!(next() instanceof StorageObservation.LaneOpened opened)) {
                 throw new LabException("a lane did not open");
@@ -91,7 +91,7 @@ final class Proposer implements AutoCloseable {
         return new RecordChange.Join(host, new Incarnation(lives, new UUID(lives, config.indexOf(host))));
     }
 
-    /** The host itself joins with a later life: the smallest change there is. */
+    /** The host itself joins with a later incarnation: the smallest change there is. */
     Cost decide() {
         lives++;
         return cost(() -> register.submit(++lastOp, join(config.host()), System.nanoTime()));
@@ -102,17 +102,17 @@ final class Proposer implements AutoCloseable {
     }
 
     private Cost cost(Runnable question) {
-        Procs before = lanesNow();
+        Procs before = workersNow();
         long readsBefore = reads;
         long roundsBefore = rounds;
         long beganNs = System.nanoTime();
         question.run();
         settle(1);
         double tookMs = (answeredNs - beganNs) / 1e6;
-        return new Cost(reads - readsBefore, rounds - roundsBefore, lanesNow().since(before), tookMs);
+        return new Cost(reads - readsBefore, rounds - roundsBefore, workersNow().since(before), tookMs);
     }
 
-    private static Procs lanesNow() {
+    private static Procs workersNow() {
         List<Long> pids =
                 ProcessHandle.current().children().map(ProcessHandle::pid).toList();
         return Procs.of(pids, "qf-lane");
@@ -143,7 +143,7 @@ final class Proposer implements AutoCloseable {
             if (!inFlight.containsKey(storage)) {
                 register.want(storage).ifPresent(want -> {
                     inFlight.put(storage, want);
-                    lanes.execute(command(storage, want));
+                    workers.execute(command(storage, want));
                 });
             }
         }
@@ -165,12 +165,12 @@ final class Proposer implements AutoCloseable {
         }
         RegisterWant want = inFlight.remove(read.storage());
         if (want != null) {
-            register.laneRead(read.storage(), want.generation(), read.blocks(), System.nanoTime());
+            register.workerRead(read.storage(), want.generation(), read.blocks(), System.nanoTime());
         }
     }
 
     @Override
     public void close() {
-        lanes.close();
+        workers.close();
     }
 }

@@ -1,8 +1,8 @@
 package io.quorumfence.bench;
 
-import io.quorumfence.agent.effect.storage.InitPlan;
-import io.quorumfence.agent.effect.storage.StorageFormatter;
-import io.quorumfence.agent.effect.storage.StorageInitException;
+import io.quorumfence.agent.storage.InitPlan;
+import io.quorumfence.agent.storage.StorageFormatter;
+import io.quorumfence.agent.storage.StorageInitException;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.Profile;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What one decision of the cell record costs its storages, through the real register, codecs and lanes, on files. */
+/** What one decision of the cell record costs its storages, through the real register, codecs and workers, on files. */
 @Command(
         name = "record",
         description =

@@ -1,9 +1,9 @@
 package io.quorumfence.bench;
 
-import io.quorumfence.agent.effect.storage.InitPlan;
-import io.quorumfence.agent.effect.storage.StorageFormatter;
-import io.quorumfence.agent.effect.storage.StorageInitException;
-import io.quorumfence.agent.effect.storage.StorageLanes;
+import io.quorumfence.agent.storage.InitPlan;
+import io.quorumfence.agent.storage.StorageFormatter;
+import io.quorumfence.agent.storage.StorageInitException;
+import io.quorumfence.agent.storage.StorageWorkers;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.LabException;
@@ -41,7 +41,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Serial storage requests of each lane operation: its time on the lab's file system, divided by the delay. */
+/** Serial storage requests of each worker operation: its time on the lab's file system, divided by the delay. */
 @Command(
         name = "requests",
         description = "Serial storage requests of each lane operation, after a pause and back to back; needs root.",
@@ -83,10 +83,10 @@ final class RequestsBench implements Callable<Integer> {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("bench", "requests");
         figures.put("hosts", config.members().size());
-        try (StorageLanes lanes =
-                new StorageLanes(config, RecordBench.KEY, natives, run, System::nanoTime, answers::add, () -> {})) {
+        try (StorageWorkers workers =
+                new StorageWorkers(config, RecordBench.KEY, natives, run, System::nanoTime, answers::add, () -> {})) {
             long startNs = System.nanoTime();
-            lanes.start();
+            workers.start();
             if (answers.take() instanceof StorageObservation.LaneShut shut) {
                 throw new LabException("the lane did not open: " + shut.detail());
             }
@@ -95,14 +95,14 @@ final class RequestsBench implements Callable<Integer> {
                 Thread.sleep(DELAY_MS);
                 figures.put(
                         command.getClass().getSimpleName(),
-                        List.of(requests(lanes, command), requests(lanes, command)));
+                        List.of(requests(workers, command), requests(workers, command)));
             }
         }
         Figures.print(figures);
     }
 
-    private double requests(StorageLanes lanes, StorageCommand command) throws InterruptedException {
-        lanes.execute(command);
+    private double requests(StorageWorkers workers, StorageCommand command) throws InterruptedException {
+        workers.execute(command);
         IoResult io = io(answers.take());
         if (!io.ok()) {
             throw new LabException("a lane operation failed: " + io.detail());

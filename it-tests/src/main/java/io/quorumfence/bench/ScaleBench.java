@@ -1,9 +1,8 @@
 package io.quorumfence.bench;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.effect.storage.InitPlan;
-import io.quorumfence.agent.effect.storage.StorageFormatter;
-import io.quorumfence.agent.effect.storage.StorageInitException;
+import io.quorumfence.agent.storage.InitPlan;
+import io.quorumfence.agent.storage.StorageFormatter;
+import io.quorumfence.agent.storage.StorageInitException;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.lab.ground.Checkout;
@@ -156,10 +155,10 @@ final class ScaleBench implements Callable<Integer> {
             cell.runUntil(() -> allowed.get() == 1, LIMIT, "a start");
             simulatedMs.add((cell.nowNs() - askedNs) / 1e6);
             realMs.add((host.recordNs + host.stepsNs - realNs) / 1e6);
-            long version = AgentFacts.record(host.state()).version();
+            long version = host.view().record().version();
             cell.runUntil(
                     () -> cell.hosts.stream()
-                            .allMatch(one -> AgentFacts.record(one.state()).version() >= version),
+                            .allMatch(one -> one.view().record().version() >= version),
                     LIMIT,
                     "all hosts know the start");
             dearest = Math.max(dearest, sum(cell, one -> one.recordBytes) - bytes);
@@ -193,9 +192,8 @@ final class ScaleBench implements Callable<Integer> {
         ScaleHost asked = cell.hosts.get(1);
         long lostNs = cell.nowNs();
         dead.powerOff();
-        Supplier<Optional<Claim>> proof = () -> AgentFacts.record(asked.state()).claims().stream()
-                .filter(Claim::isProven)
-                .findFirst();
+        Supplier<Optional<Claim>> proof = () ->
+                asked.view().record().claims().stream().filter(Claim::isProven).findFirst();
         cell.runUntil(() -> proof.get().isPresent(), LIMIT, "a proof");
         PermitBasis basis =
                 new PermitBasis.ProvenClaim(proof.get().orElseThrow().token());

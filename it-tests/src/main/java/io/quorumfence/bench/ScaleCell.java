@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Many agents in one process: their real cores, codecs and lanes on a real file. Simulated are the clock, the network,
- * the keeper, tmpfs and libvirt. Every operation is carried out at once and answered after a fixed simulated delay.
+ * Many agents in one process: their real cores, codecs and workers on a real file. Simulated are the clock, the
+ * network, the keeper, tmpfs and libvirt. Every operation is carried out at once and answered after a fixed simulated
+ * delay.
  */
 final class ScaleCell implements AutoCloseable {
     static final long STORAGE_NS = 5_000_000;

@@ -1,9 +1,10 @@
 package io.quorumfence.bench;
 
-import io.quorumfence.agent.core.AgentCore;
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.BootFacts;
-import io.quorumfence.agent.effect.storage.StorageLanes;
+import io.quorumfence.agent.fencing.core.AgentCore;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.BootFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
+import io.quorumfence.agent.storage.StorageWorkers;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
@@ -39,21 +40,21 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 
-/** One host of a {@link ScaleCell}: its core and its lane, and what they have cost. */
+/** One host of a {@link ScaleCell}: its core and its worker, and what they have cost. */
 final class ScaleHost {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     final HostId id;
     final List<VmId> vms;
-    private final AgentCore core = new AgentCore();
     private final BlockingQueue<Observation> answers = new LinkedBlockingQueue<>();
-    private final StorageLanes lanes;
-    private final List<Long> lanePid;
+    private final StorageWorkers workers;
+    private final List<Long> workerPid;
     private final List<Observation> opening;
-    private AgentState state;
+    private final AgentState state;
+    private CoreView view;
     private boolean powered = true;
 
-    /** Bytes that the lane has read and written on the disk, for beats and for the record. */
+    /** Bytes that the worker has read and written on the disk, for beats and for the record. */
     long beatBytes;
 
     long recordBytes;
@@ -75,31 +76,32 @@ final class ScaleHost {
                 .map(Permit::vm)
                 .collect(Collectors.toCollection(ArrayList::new));
         state = new AgentState(config, restarted(record, config, nowNs));
+        view = CoreView.of(state);
         Path run = Files.createDirectory(directory.resolve(id.value()));
-        lanes = new StorageLanes(
+        workers = new StorageWorkers(
                 config, RecordBench.KEY, Checkout.find().hostPrograms(), run, System::nanoTime, answers::add, () -> {});
-        lanes.start();
+        workers.start();
         Observation opened = answers.take();
         if (!(opened instanceof StorageObservation.LaneOpened)) {
             throw new LabException("a lane did not open: " + opened);
         }
-        lanePid = List.of(
+        workerPid = List.of(
                 Long.valueOf(Files.readString(run.resolve("lane-s1.lock")).strip()));
         opening = List.of(
                 new LocalObservation.KeeperSeen(
-                        true, 0, config.deadlines().watchdog().toNanos(), true, Optional.empty()),
+                        true, 0, config.deadlines().watchdog().toNanos(), true, Optional.empty(), Optional.empty()),
                 listing(0),
                 opened);
     }
 
     /** An agent that goes on with the incarnation that the record names. */
     private static BootFacts restarted(CellRecord record, CellConfig config, long nowNs) {
-        Incarnation life = record.host(config.host()).orElseThrow().incarnation();
+        Incarnation incarnation = record.host(config.host()).orElseThrow().incarnation();
         return new BootFacts(
-                life.bootId(),
+                incarnation.bootId(),
                 nowNs,
                 nowNs,
-                Optional.of(life),
+                Optional.of(incarnation),
                 true,
                 0,
                 nowNs + config.deadlines().self().toNanos(),
@@ -107,7 +109,10 @@ final class ScaleHost {
                 List.of(),
                 true,
                 Set.of(),
-                Optional.of(record));
+                Optional.of(record),
+                0,
+                Optional.empty(),
+                true);
     }
 
     /** What the core is told first. */
@@ -115,8 +120,8 @@ final class ScaleHost {
         return opening;
     }
 
-    AgentState state() {
-        return state;
+    CoreView view() {
+        return view;
     }
 
     List<Command> step(Observation observation, long nowNs) {
@@ -124,19 +129,19 @@ final class ScaleHost {
             return List.of();
         }
         long beganNs = THREADS.getCurrentThreadCpuTime();
-        Step<AgentState> step = core.step(state, observation, nowNs);
+        Step step = AgentCore.step(state, observation, nowNs);
+        view = CoreView.of(state); // as the loop does at every step
         long tookNs = THREADS.getCurrentThreadCpuTime() - beganNs;
         stepsNs += tookNs;
         longestStepNs = Math.max(longestStepNs, tookNs);
-        state = step.next();
         return step.commands();
     }
 
-    /** Carries a command out on the real lane, and gives its answer these simulated times. */
+    /** Carries a command out on the real worker, and gives its answer these simulated times. */
     Observation execute(StorageCommand command, long startNs, long endNs) {
-        Procs before = Procs.of(lanePid, "qf-lane");
+        Procs before = Procs.of(workerPid, "qf-lane");
         long beganNs = System.nanoTime();
-        lanes.execute(command);
+        workers.execute(command);
         Observation answer;
         try {
             answer = answers.take();
@@ -145,7 +150,7 @@ final class ScaleHost {
             throw new LabException("interrupted", e);
         }
         long tookNs = System.nanoTime() - beganNs;
-        Procs io = Procs.of(lanePid, "qf-lane").since(before);
+        Procs io = Procs.of(workerPid, "qf-lane").since(before);
         long bytes = io.diskReadBytes() + io.diskWrittenBytes();
         if (answer instanceof StorageObservation.BallotsRead) {
             recordBytes += bytes;
@@ -195,6 +200,6 @@ final class ScaleHost {
 
     void powerOff() {
         powered = false;
-        lanes.close();
+        workers.close();
     }
 }

@@ -133,7 +133,7 @@ public record Evidence(
             long renewalAgeMs,
             long firstRenewalAgeMs,
             String action,
-            List<Sight> sights,
+            List<HostSeen> sights,
             long recordVersion,
             List<ClaimSeen> claims,
             List<PermitSeen> permits,
@@ -147,7 +147,7 @@ public record Evidence(
     }
 
     /** What a host sees of another. Ages are in milliseconds, -1 for never. */
-    public record Sight(String host, long counter, long storageAgeMs, long networkAgeMs, boolean suspected) {}
+    public record HostSeen(String host, long counter, long storageAgeMs, long networkAgeMs, boolean suspected) {}
 
     /** A claim as a cell record shows it. */
     public record ClaimSeen(

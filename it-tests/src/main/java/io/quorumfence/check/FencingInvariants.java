@@ -99,8 +99,8 @@ final class FencingInvariants {
                     && view.atNs() > provenNs - evidence.terms().suspectMs() * MS;
             if (near && !view.host().equals(claim.suspect())) {
                 view.sights().stream()
-                        .filter(sight -> sight.host().equals(claim.suspect()) && sight.counter() == claim.counter())
-                        .forEach(sight -> fresh.put(view.host(), isFresh(sight)));
+                        .filter(seen -> seen.host().equals(claim.suspect()) && seen.counter() == claim.counter())
+                        .forEach(seen -> fresh.put(view.host(), isFresh(seen)));
             }
         }
         long seeing = fresh.values().stream().filter(is -> is).count();
@@ -111,10 +111,10 @@ final class FencingInvariants {
                 : Optional.empty();
     }
 
-    private boolean isFresh(Evidence.Sight sight) {
+    private boolean isFresh(Evidence.HostSeen view) {
         long limit = evidence.terms().suspectMs();
-        boolean byStorage = sight.storageAgeMs() >= 0 && sight.storageAgeMs() < limit;
-        boolean byNetwork = sight.networkAgeMs() >= 0 && sight.networkAgeMs() < limit;
+        boolean byStorage = view.storageAgeMs() >= 0 && view.storageAgeMs() < limit;
+        boolean byNetwork = view.networkAgeMs() >= 0 && view.networkAgeMs() < limit;
         return byStorage || byNetwork;
     }
 

@@ -32,7 +32,7 @@ final class RunCommand implements Callable<Integer> {
 
     @Option(
             names = "--again",
-            description = "Play a failed scenario once more; never one in which an invariant was violated.")
+            description = "Play a failed scenario once more; never one that violated a safety invariant.")
     private boolean again;
 
     @Option(

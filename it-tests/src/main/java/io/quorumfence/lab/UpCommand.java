@@ -1,10 +1,12 @@
 package io.quorumfence.lab;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.LabException;
 import io.quorumfence.lab.ground.LabPlan;
+import io.quorumfence.lab.ground.LabTokens;
 import io.quorumfence.lab.ground.Labs;
 import io.quorumfence.lab.watch.Timeline;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
@@ -41,7 +44,7 @@ final class UpCommand implements Callable<Integer> {
             description = "How many VMs, spread over the hosts (default: ${DEFAULT-VALUE}).")
     private int vms;
 
-    @Option(names = "--coordinators", defaultValue = "1", description = "How many (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--coordinators", defaultValue = "2", description = "How many (default: ${DEFAULT-VALUE}).")
     private int coordinators;
 
     @Option(
@@ -98,7 +101,8 @@ final class UpCommand implements Callable<Integer> {
                 "cycle",
                 Duration.ofSeconds(1),
                 true);
-        return recoveryMode.equals("off") ? plan : plan.recovering(Map.of("mode", recoveryMode));
+        return plan.with(
+                recoveryMode.equals("off") ? Map.of() : Map.of("mode", recoveryMode), Set.of(LabPlan.Option.TOKENS));
     }
 
     private static String oneOf(String option, String given, List<String> allowed) {
@@ -130,6 +134,10 @@ final class UpCommand implements Callable<Integer> {
         }
         if (plan.coordinators() > 0) {
             System.out.println("live page  " + cell.ground().coordinator(1).resolve("/"));
+            for (Role role : List.of(Role.OPERATE, Role.READ)) {
+                System.out.println("token to " + role.word() + "  cat "
+                        + LabTokens.file(cell.lab().dir(), role));
+            }
         }
         for (String host : plan.hosts()) {
             System.out.println("agent " + host + "  " + cell.ground().agent(host) + "  (client certificate: "

@@ -2,9 +2,9 @@ package io.quorumfence.check;
 
 import io.quorumfence.check.Evidence.ClaimSeen;
 import io.quorumfence.check.Evidence.Decision;
+import io.quorumfence.check.Evidence.HostSeen;
 import io.quorumfence.check.Evidence.Presence;
 import io.quorumfence.check.Evidence.Redemption;
-import io.quorumfence.check.Evidence.Sight;
 import io.quorumfence.check.Evidence.Start;
 import io.quorumfence.check.Evidence.View;
 import io.quorumfence.check.Evidence.Write;
@@ -91,7 +91,7 @@ final class Story {
     }
 
     Story sees(String observer, String suspect, long ageMs, long atMs) {
-        views.add(view(observer, atMs, true, List.of(new Sight(suspect, 1, ageMs, ageMs, false)), 1, List.of()));
+        views.add(view(observer, atMs, true, List.of(new HostSeen(suspect, 1, ageMs, ageMs, false)), 1, List.of()));
         return this;
     }
 
@@ -100,8 +100,8 @@ final class Story {
         return this;
     }
 
-    Story stormGuardSkips(String rung) {
-        stormFree = Set.of(rung);
+    Story stormGuardSkips(String method) {
+        stormFree = Set.of(method);
         return this;
     }
 
@@ -116,8 +116,8 @@ final class Story {
         return this;
     }
 
-    static ClaimSeen claim(long token, String suspect, String stage, String rung) {
-        return new ClaimSeen(token, suspect, 1, "h2", stage, rung, "VMS_GONE");
+    static ClaimSeen claim(long token, String suspect, String stage, String method) {
+        return new ClaimSeen(token, suspect, 1, "h2", stage, method, "VMS_GONE");
     }
 
     Map<String, Finding> judged(long lostMs) {
@@ -134,7 +134,8 @@ final class Story {
         return finding.verdict();
     }
 
-    private View view(String host, long atMs, boolean live, List<Sight> sights, long version, List<ClaimSeen> claims) {
+    private View view(
+            String host, long atMs, boolean live, List<HostSeen> views, long version, List<ClaimSeen> claims) {
         return new View(
                 ns(atMs),
                 host,
@@ -144,7 +145,7 @@ final class Story {
                 100,
                 5_000,
                 "stop-vms",
-                sights,
+                views,
                 version,
                 claims,
                 List.of(),

@@ -83,6 +83,18 @@ class LauncherPlatformsTest {
     }
 
     @Test
+    void aCommandFindsTheLabAndItsToken() throws IOException {
+        Path lab = directory.resolve("labs/cell");
+        Files.createDirectories(lab.resolve("coord1"));
+        Files.writeString(lab.resolve("coord1/relay.port"), "1\n");
+        Path token = Files.writeString(lab.resolve("operate.token"), "qf_made-up\n");
+        checkout.set("QF_LAB_DIR", directory.resolve("labs").toString());
+        checkout.tool("java", "[ \"$QF_COORDINATOR ${QF_TOKEN_FILE:-}\" = 'http://127.0.0.1:1 " + token + "' ]");
+
+        assertThat(checkout.qf("status").exitCode()).isZero();
+    }
+
+    @Test
     void theTestsDoNotInheritTheUsersLocaleOrCoordinator() {
         checkout.set("LC_ALL", "POSIX");
         checkout.set("QF_COORDINATOR", "http://127.0.0.1:1");

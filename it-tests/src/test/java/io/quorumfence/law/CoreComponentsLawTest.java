@@ -17,7 +17,7 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentState;
 import io.quorumfence.sim.world.AgentInsight;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** The components of the agent's core are layered, and each keeps its state to itself. */
 class CoreComponentsLawTest {
-    private static final String CORE = "io.quorumfence.agent.core";
+    private static final String CORE = "io.quorumfence.agent.fencing.core";
     private static final String COMPONENTS = CORE + ".*..";
 
     /** From the lowest layer up. */
@@ -59,7 +59,7 @@ class CoreComponentsLawTest {
      * as {@code LeaseView}. Every component has the context.
      */
     private static final Map<String, Set<String>> HOLDERS = Map.ofEntries(
-            entry("StorageLanes", Set.of("replica", "host", "lease", "fencing", "membership")),
+            entry("WorkerStates", Set.of("replica", "host", "lease", "fencing", "membership")),
             entry("Peers", Set.of("witness")),
             entry("LocalHost", Set.of("selffence", "membership")),
             entry("WatchdogStatus", Set.of("lease")),
@@ -73,7 +73,7 @@ class CoreComponentsLawTest {
             entry("Fencing", Set.of("selffence")),
             entry("VmDisks", Set.of("permit", "selffence")),
             entry("Permits", Set.of("selffence", "membership")),
-            entry("Latch", Set.of("membership")),
+            entry("LeaseExpiry", Set.of("membership")),
             entry("Pill", Set.of("membership")));
 
     @Test
@@ -143,6 +143,18 @@ class CoreComponentsLawTest {
             }
         };
         check(slices().assignedFrom(byClass).should().beFreeOfCycles());
+    }
+
+    /** These run on the loop's thread, or in a replay. {@code AgentProcess} only creates the state. */
+    @Test
+    void onlyTheLoopAndTheJournalAreGivenTheState() {
+        assertThat(ImportedClasses.main().get(AgentState.class).getDirectDependenciesToSelf().stream()
+                        .map(dependency -> dependency.getOriginClass())
+                        .filter(type -> type.getPackageName().startsWith("io.quorumfence.agent."))
+                        .filter(type -> !type.getPackageName().equals(CORE))
+                        .map(JavaClass::getSimpleName))
+                .containsOnly(
+                        "AgentProcess", "AgentLoop", "EventLog", "JournalLog", "Journal", "StateSnapshot", "Replay");
     }
 
     /** The simulator reads them in one class. */

@@ -1,10 +1,8 @@
 package io.quorumfence.law;
 
-import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -13,9 +11,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
@@ -23,7 +19,6 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.quorumfence.agent.app.AgentMain;
 import io.vertx.core.shareddata.SharedData;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -38,16 +33,11 @@ class LayersLawTest {
         "io.quorumfence.config.."
     };
 
-    private static final String AGENT = "io.quorumfence.agent.recovery";
-    private static final String PLANNER = "io.quorumfence.coordinator.core.recovery";
-
-    /** The planner's top layer. Released names put it in one package with the values that all layers use. */
-    private static final DescribedPredicate<HasName> PLANNER_ENTRIES =
-            nameMatching(PLANNER + "\\.(Planner|Precedence|RecoveryAlerts|Stops)(\\$.*)?");
+    private static final String PLANNER = "io.quorumfence.coordinator.recovery.core";
 
     @Test
     void thePlannersPackagesImportOnlyEarlierOnes() {
-        List<String> layers = List.of("placement", "lifecycle", "maintenance", "forecast", "intent");
+        List<String> layers = List.of("plan", "placement", "lifecycle", "maintenance", "forecast", "intent");
         for (int i = 0; i < layers.size(); i++) {
             String[] later = layers.stream()
                     .skip(i + 1L)
@@ -57,7 +47,7 @@ class LayersLawTest {
                     .that()
                     .resideInAPackage(PLANNER + "." + layers.get(i))
                     .should()
-                    .dependOnClassesThat(resideInAnyPackage(later).or(PLANNER_ENTRIES)));
+                    .dependOnClassesThat(resideInAnyPackage(later).or(resideInAPackage(PLANNER))));
         }
     }
 
@@ -123,7 +113,7 @@ class LayersLawTest {
     void hazelcastStaysInTheClusterPackageAndTheEntryPoint() {
         check(noClasses()
                 .that()
-                .resideOutsideOfPackages("io.quorumfence.agent.cluster..", "io.quorumfence.agent.process..")
+                .resideOutsideOfPackages("io.quorumfence.agent.fencing.cluster..", "io.quorumfence.agent.daemon..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("com.hazelcast..", "io.vertx.spi.cluster.hazelcast.."));
@@ -146,21 +136,9 @@ class LayersLawTest {
                 .resideInAnyPackage("io.vertx.core.internal..", "io.vertx.core.impl.."));
     }
 
-    /** The agent's main class is a layer of its own: its published name puts it beside the types that all use. */
     @Test
     void packagesHaveNoCycles() {
-        check(slices().matching("io.quorumfence.(**)")
-                .should()
-                .beFreeOfCycles()
-                .ignoreDependency(belongToAnyOf(AgentMain.class), alwaysTrue())
-                // Released classes stay in these packages, both above and below their parts.
-                .ignoreDependency(resideInAPackage(AGENT), below(AGENT, "runner", "survey", "migration"))
-                .ignoreDependency(
-                        resideInAPackage(AGENT + ".core"),
-                        below(AGENT + ".core", "catalog", "run", "definition", "migration"))
-                .ignoreDependency(
-                        resideInAPackage(AGENT + ".host"), below(AGENT + ".host", "xml", "image", "firmware", "domain"))
-                .ignoreDependency(PLANNER_ENTRIES, resideInAPackage(PLANNER + "..")));
+        check(slices().matching("io.quorumfence.(**)").should().beFreeOfCycles());
         check(noClasses()
                 .that()
                 .doNotBelongToAnyOf(AgentMain.class)
@@ -178,11 +156,6 @@ class LayersLawTest {
     @Test
     void typesAreNotNamedAfterNothing() {
         check(noClasses().should().haveNameMatching(".*[.$]\\w*(Manager|Helper|Utils?|Impl)"));
-    }
-
-    private static DescribedPredicate<JavaClass> below(String parent, String... parts) {
-        return resideInAnyPackage(
-                Stream.of(parts).map(part -> parent + "." + part).toArray(String[]::new));
     }
 
     private static void check(ArchRule rule) {

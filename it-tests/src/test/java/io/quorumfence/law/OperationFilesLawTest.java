@@ -53,7 +53,8 @@ class OperationFilesLawTest {
         assertThat(rules()).hasSizeGreaterThan(10).allSatisfy(rule -> {
             assertThat(rule.path("alert").asText()).startsWith("Quorumfence");
             assertThat(rule.path("expr").asText()).isNotEmpty();
-            assertThat(rule.path("labels").path("severity").asText()).isIn("warning", "critical");
+            assertThat(rule.path("labels").path("severity").asText())
+                    .isIn("warning", "critical", "{{ or $labels.severity \"warning\" }}");
             assertThat(rule.path("annotations").path("summary").asText()).isNotEmpty();
             assertThat(rule.path("annotations").path("description").asText()).isNotEmpty();
         });

@@ -18,12 +18,14 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.quorumfence.agent.recovery.host.Definition;
-import io.quorumfence.agent.recovery.host.FirmwareToStart;
-import io.quorumfence.agent.recovery.host.Handover;
-import io.quorumfence.agent.recovery.host.Hypervisor;
-import io.quorumfence.agent.recovery.host.LocalFirmware;
-import io.quorumfence.agent.recovery.host.WatchedFile;
+import io.quorumfence.agent.vm.host.port.ActiveQemu;
+import io.quorumfence.agent.vm.host.port.Definition;
+import io.quorumfence.agent.vm.host.port.FirmwareToStart;
+import io.quorumfence.agent.vm.host.port.Handover;
+import io.quorumfence.agent.vm.host.port.HostAction;
+import io.quorumfence.agent.vm.host.port.Hypervisor;
+import io.quorumfence.agent.vm.host.port.LocalFirmware;
+import io.quorumfence.agent.vm.host.port.WatchedFile;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.SplittableRandom;
@@ -42,11 +44,8 @@ class PureCoreLawTest {
         "io.quorumfence.step..",
         "io.quorumfence.quorum..",
         "io.quorumfence.record..",
-        "io.quorumfence.agent.core..",
-        "io.quorumfence.agent.recovery.core..",
-        "io.quorumfence.agent.blocklist.core..",
-        "io.quorumfence.agent.vmdisk.core..",
-        "io.quorumfence.coordinator.core.."
+        "io.quorumfence.agent.*.core..",
+        "io.quorumfence.coordinator.*.core.."
     };
 
     /** An allow-list: what is not on it needs a reason to be added, here, in review. */
@@ -71,15 +70,17 @@ class PureCoreLawTest {
             .or(type(java.util.concurrent.TimeUnit.class))
             .as("Duration or TimeUnit");
 
-    /** Released values that live beside their adapters. */
+    /** Values of the hypervisor's port. */
     private static final DescribedPredicate<JavaClass> RECOVERY_VALUES = belongToAnyOf(
                     Definition.class,
                     Handover.class,
                     Hypervisor.class,
                     FirmwareToStart.class,
                     LocalFirmware.class,
+                    ActiveQemu.class,
                     WatchedFile.class)
-            .and(DescribedPredicate.describe("records and enums", type -> type.isRecord() || type.isEnum()));
+            .and(DescribedPredicate.describe("records and enums", type -> type.isRecord() || type.isEnum()))
+            .or(belongToAnyOf(HostAction.class));
 
     private static final DescribedPredicate<JavaClass> BANNED_TYPES = belongToAnyOf(
                     Thread.class,
@@ -115,7 +116,9 @@ class PureCoreLawTest {
                 .onlyDependOnClassesThat(not(resideInAnyPackage("io.quorumfence.."))
                         .or(resideInAnyPackage(PURE))
                         .or(resideInAnyPackage(
-                                "io.quorumfence.wire..", "io.quorumfence.config..", "io.quorumfence.coordinator.view"))
+                                "io.quorumfence.wire..",
+                                "io.quorumfence.config..",
+                                "io.quorumfence.coordinator.protocol"))
                         .or(RECOVERY_VALUES)));
     }
 

@@ -2,75 +2,52 @@ package io.quorumfence.law;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Every mutable object of the agent's core that is reachable from a state, and all their values as text. */
+/** Every mutable object of the agent's core that is reachable from a state, and the records that these hold. */
 final class StateGraph {
-    private final IdentityHashMap<Object, Integer> numbers = new IdentityHashMap<>();
-    private final String text;
+    private final Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Record> records = Collections.newSetFromMap(new IdentityHashMap<>());
 
     StateGraph(Object root) {
-        text = describe(root);
-    }
-
-    String text() {
-        return text;
+        visit(root);
     }
 
     Set<Object> parts() {
-        return numbers.keySet();
+        return parts;
     }
 
-    private String describe(@Nullable Object value) {
+    Set<Record> records() {
+        return records;
+    }
+
+    private void visit(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .sorted(Comparator.comparing(entry -> entry.getKey().toString()))
-                    .map(entry -> entry.getKey() + "=" + describe(entry.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
-        }
-        if (value instanceof Collection<?> elements) {
-            List<String> texts = elements.stream().map(this::describe).toList();
-            return (value instanceof Set ? texts.stream().sorted().toList() : texts).toString();
-        }
-        if (value instanceof long[] longs) {
-            return Arrays.toString(longs);
-        }
-        if (value == null || value instanceof Record || value instanceof Enum) {
-            return String.valueOf(value);
-        }
-        if (value.getClass().getPackageName().startsWith("io.quorumfence.agent.core")) {
-            return describePart(value);
-        }
-        // The register has its own tests.
-        return value.getClass().getPackageName().startsWith("java.") ? value.toString() : "";
-    }
-
-    private String describePart(Object part) {
-        Integer number = numbers.putIfAbsent(part, numbers.size());
-        if (number != null) {
-            return "#" + number;
-        }
-        StringBuilder fields = new StringBuilder(part.getClass().getSimpleName());
-        for (Field field : part.getClass().getDeclaredFields()) {
-            if (!Modifier.isStatic(field.getModifiers()) && !isFixed(field)) {
-                fields.append('\n').append(field.getName()).append(": ").append(describe(read(field, part)));
+            visit(map.keySet());
+            visit(map.values());
+        } else if (value instanceof Collection<?> elements) {
+            elements.forEach(this::visit);
+        } else if (value instanceof Optional<?> optional) {
+            optional.ifPresent(this::visit);
+        } else if (value instanceof Record record) {
+            records.add(record);
+        } else if (value != null && isPart(value) && parts.add(value)) {
+            for (Field field : value.getClass().getDeclaredFields()) {
+                if (!Modifier.isStatic(field.getModifiers())) {
+                    visit(read(field, value));
+                }
             }
         }
-        return fields.toString();
     }
 
-    /** Most components refer to these large records, which never change. */
-    private static boolean isFixed(Field field) {
-        return Set.of("CellConfig", "Timing", "StartupFacts")
-                .contains(field.getType().getSimpleName());
+    private static boolean isPart(Object value) {
+        return !(value instanceof Enum) && value.getClass().getName().startsWith("io.quorumfence.");
     }
 
     private static @Nullable Object read(Field field, Object part) {

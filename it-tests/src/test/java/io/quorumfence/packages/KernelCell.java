@@ -136,17 +136,17 @@ final class KernelCell {
 
     /** Waits until the VM's object in /v1/recovery contains a text without single quotes. */
     void awaitRecovery(String vm, String text) {
-        host(1).await(outlook(vm) + " | " + mentions(text));
+        host(1).await(status(vm) + " | " + mentions(text));
     }
 
     /** Waits until the VM runs, and would come back after the loss of its host. */
     void awaitProtected(String vm) {
-        host(1).await(outlook(vm) + " | grep running | grep -v at-risk");
+        host(1).await(status(vm) + " | grep running | grep -v at-risk");
     }
 
     /** The VM's object in /v1/recovery. */
     String recovery(String vm) {
-        return host(1).run(outlook(vm));
+        return host(1).run(status(vm));
     }
 
     /** Cuts a host's power, and notes in commands.log how long each of its VMs takes to write on the other host. */
@@ -192,7 +192,7 @@ final class KernelCell {
         awaitPage("/v1/status", "All 3 hosts are up");
     }
 
-    private static String outlook(String vm) {
+    private static String status(String vm) {
         return get("/v1/recovery") + " | jq -c '.cells[].vms[] | select(.name == \"" + vm + "\")'";
     }
 

@@ -2,8 +2,10 @@ package io.quorumfence.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,13 +46,31 @@ class KernelLostStorageTest {
         cell.host(2).cut("storage", "third");
         cell.host(2).await("! pgrep -x qemu-system-x86");
         cell.host(3).await("test -e /run/start-held");
-        assertThat(cell.recovery("lost-lun")).contains("REDEEMED").doesNotContain("failed on");
+        assertThat(cell.recovery("lost-lun")).contains("has permit").doesNotContain("failed on");
 
         cell.host(3).cut("storage", "third");
         cell.host(3).run("rm /run/start-held " + HOOK);
         cell.awaitWriting(cell.host(1), "lost-lun");
         assertThat(cell.qemuPids()).containsOnlyKeys("kvm1/lost-lun", "kvm1/lost-other");
         assertThat(cell.counts(cell.host(1), KernelCell.LUN).boots()).isEqualTo(2);
+    }
+
+    /** The LUN keeps its path over the third network. */
+    @Test
+    void vmOnAHardMountMovesAfterItsHostHasMigratedTheOthersAndResetItself() {
+        SystemdHost host = cell.host(2);
+        cell.start(host, "lost-nfs", FILE);
+        cell.start(host, "lost-lun", KernelCell.LUN);
+        cell.awaitProtected("lost-nfs");
+        cell.awaitProtected("lost-lun");
+
+        host.cut("storage");
+
+        cell.awaitPage("/v1/status", "kvm2 will reset itself");
+        LiveCell.await(() -> !host.isOn(), Duration.ofMinutes(4), "kvm2 is not reset");
+        cell.nas().await("[ $(od -An -tu4 -j520 -N4 " + FILE + ") = 2 ]");
+        assertThat(cell.qemuPids()).hasSize(2);
+        assertThat(cell.counts(cell.host(1), KernelCell.LUN).boots()).isEqualTo(1);
     }
 
     @Test

@@ -42,7 +42,7 @@ class KernelWatchdogTest {
         assertThat(host.run("cat /proc/$(pgrep -x qf-keeper)/status")).contains("Seccomp:\t2", "NoNewPrivs:\t1");
         KernelCell.shared().repair();
         assertThat(host.attempt("qf-agent doctor").out())
-                .contains("the keeper feeds /dev/watchdog")
+                .contains("the keeper holds /dev/watchdog")
                 .containsPattern("(OK|WARN) +watchdog-test +the host was reset after");
     }
 }

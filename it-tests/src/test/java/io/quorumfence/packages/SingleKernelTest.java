@@ -9,18 +9,19 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scripts of src/test/kernel, each in a Linux kernel that is both NFS server and client. */
 class SingleKernelTest {
     @Extended
     @Test
-    void lanesWorkOnKernelNfsAndABlockDevice() {
+    void workersWorkOnKernelNfsAndABlockDevice() {
         boot("bookworm", "lanes.py");
     }
 
     @Nightly
     @Test
-    void lanesWorkOnTheNewestKernel() {
+    void workersWorkOnTheNewestKernel() {
         boot("sid", "lanes.py");
     }
 
@@ -31,10 +32,17 @@ class SingleKernelTest {
         boot(suite, "outages.py", leaseSeconds);
     }
 
+    @Nightly
+    @ParameterizedTest
+    @ValueSource(strings = {"bookworm", "sid"})
+    void aVmWithACacheEndsWhenItsDisksAreFlushed(String suite) {
+        bootIn("uml", suite, "caches.py");
+    }
+
     /** Takes the fallback that works everywhere, also on a machine that does not need it. */
     @Extended
     @Test
-    void lanesWorkInAnEmulatedKernel() {
+    void workersWorkInAnEmulatedKernel() {
         bootIn("tcg", "bookworm", "lanes.py");
     }
 

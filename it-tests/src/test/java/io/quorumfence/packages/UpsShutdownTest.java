@@ -25,6 +25,7 @@ class UpsShutdownTest {
         try (SystemdCell cell = SystemdCell.enforcing("ups-shutdown", 3)) {
             SystemdHost first = cell.host(1);
             SystemdHost second = cell.host(2);
+            cell.onEach(host -> host.run("rm /root/.ssh/id_ed25519"));
             cell.onEach(UpsShutdownTest::bootGuest);
             first.await("qf vm policy vm1 --ready 5s && qf vm policy vm2 --after vm1 --ready 5s"
                     + " && qf vm policy vm3 --after vm2");
@@ -65,10 +66,67 @@ class UpsShutdownTest {
         }
     }
 
-    /** Also takes root's ssh key away. */
+    /** The agent of kvm2 is stopped, and that of kvm3 cannot start. vm1 ignores the power button. */
+    @Test
+    void hostsWithoutAnAgentShutTheirGuestsDownBySsh() {
+        try (SystemdCell cell = SystemdCell.enforcing("agentless-shutdown", 3)) {
+            SystemdHost first = cell.host(1);
+            SystemdHost third = cell.host(3);
+            List.of(cell.host(2), third).forEach(UpsShutdownTest::bootGuest);
+            cell.awaitHealthy();
+            breakAgent(third);
+            third.run("systemctl stop ssh");
+            first.await("qf status | grep 'agent of kvm3 is not running'");
+
+            assertThat(first.attempt("qf cell shutdown --yes --wait 15s").out())
+                    .containsOnlyOnce("has no agent")
+                    .doesNotContain("has not reached")
+                    .contains("kvm3 has no agent, and ssh to it fails: ssh: connect to host kvm3");
+            first.attempt("qf cell shutdown --cancel");
+            cell.host(2).await("virsh domstate vm2 | grep running");
+            third.run("systemctl start ssh");
+            cell.host(2).run("sleep 5; systemctl stop quorumfence-agent");
+            first.await("qf status | grep 'agent of kvm2 is not running'");
+
+            assertThat(first.attempt("qf cell shutdown --yes --deadline 80s").out())
+                    .contains("kvm3 has no agent, so", "POWERING OFF: all guests have stopped")
+                    .doesNotContain("kvm2 has no agent", "has not reached");
+            awaitPowerCycle(cell);
+            first.await("[ \"$(" + NUMBERS + " | cut -d' ' -f3-)\" = '3 2 2 1' ]");
+            cell.awaitHealthy();
+            assertThat(cell.qemuPids()).containsOnlyKeys("kvm1/vm1", "kvm2/vm2", "kvm3/vm3");
+            assertThat(third.run("journalctl -b -1 -o cat")).contains("Reached target poweroff.target");
+
+            breakAgent(first);
+            first.await("qf status | grep 'agent of kvm1 is not running'");
+            first.attempt("qf cell shutdown --yes --deadline 15s");
+            LiveCell.await(() -> !first.isOn(), Duration.ofMinutes(2), "kvm1 stays on");
+            first.powerOff();
+            first.powerOn();
+            assertThat(first.run("journalctl -b -1 -o cat"))
+                    .containsSubsequence("stopping the remaining guests by force", "Reached target poweroff.target");
+        }
+    }
+
+    /** Until the next boot. */
+    private static void breakAgent(SystemdHost host) {
+        host.run("""
+                mkdir /run/systemd/system/quorumfence-agent.service.d
+                printf '[Service]\\nExecStart=\\nExecStart=/bin/false\\nRestartSec=2\\n' \\
+                    >/run/systemd/system/quorumfence-agent.service.d/broken.conf
+                systemctl daemon-reload
+                kill -KILL $(systemctl show --property MainPID --value quorumfence-agent)""");
+    }
+
+    private static void awaitPowerCycle(SystemdCell cell) {
+        LiveCell.await(
+                () -> cell.hosts().stream().noneMatch(SystemdHost::isOn), Duration.ofMinutes(2), "a host stays on");
+        cell.onEach(SystemdHost::powerOff);
+        cell.onEach(SystemdHost::powerOn);
+    }
+
     private static void bootGuest(SystemdHost host) {
         host.run("""
-                rm /root/.ssh/id_ed25519
                 qf vm stop %1$s
                 dd if=/shared/button-guest.bin of=/srv/vms/%1$s.raw conv=notrunc,fsync status=none
                 virsh dumpxml %1$s | sed 's,</os>,&<features><acpi/></features>,' | virsh define /dev/stdin

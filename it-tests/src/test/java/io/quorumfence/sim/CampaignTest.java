@@ -85,6 +85,7 @@ class CampaignTest {
         assertThat(sum.checks().get("seedsInstalled")).isGreaterThanOrEqualTo(seeds / 3);
         assertThat(sum.checks().get("storageChanges")).isPositive();
         assertThat(sum.checks().get("resumes")).isPositive();
+        assertThat(sum.checks().get("lostFinishes")).isPositive();
         assertThat(sum.vmsExcusedPercent()).isBetween(1.0, 30.0);
         assertThat(sum.permitSeconds(1)).isPositive();
     }
@@ -174,16 +175,6 @@ class CampaignTest {
         Schedule.Wish wish = new Schedule.Wish(64, Optional.empty(), Story.ANY);
         long seeds = NIGHTLY ? 5 : 1;
         clean(run(wish, 1, seeds, THREADS), seeds, wish);
-    }
-
-    @Test
-    void aStepInPlaceIsTheSameStep() {
-        for (long seed = 1; seed <= (NIGHTLY ? 20 : 5); seed++) {
-            Run inPlace = new Run(Schedule.of(seed, Schedule.Wish.NONE), false);
-            Run onCopies = new Run(Schedule.of(seed, Schedule.Wish.NONE), false);
-            onCopies.cell.copying = true;
-            assertThat(onCopies.go().fingerprint()).isEqualTo(inPlace.go().fingerprint());
-        }
     }
 
     @Test

@@ -2,18 +2,18 @@ package io.quorumfence.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.core.DiskFacts;
-import io.quorumfence.agent.vmdisk.core.DiskAlert;
-import io.quorumfence.agent.vmdisk.core.DiskCommand;
-import io.quorumfence.agent.vmdisk.core.DiskCore;
-import io.quorumfence.agent.vmdisk.core.DiskInput;
-import io.quorumfence.agent.vmdisk.core.DiskSettings;
-import io.quorumfence.agent.vmdisk.core.DiskSight;
-import io.quorumfence.agent.vmdisk.core.DiskSource;
-import io.quorumfence.agent.vmdisk.core.MemorySight;
-import io.quorumfence.agent.vmdisk.core.ReadResult;
-import io.quorumfence.agent.vmdisk.core.Replicas;
-import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.agent.disk.core.DiskSource;
+import io.quorumfence.agent.disk.core.ReadResult;
+import io.quorumfence.agent.diskwatch.core.DiskAlert;
+import io.quorumfence.agent.diskwatch.core.DiskCommand;
+import io.quorumfence.agent.diskwatch.core.DiskCore;
+import io.quorumfence.agent.diskwatch.core.DiskInput;
+import io.quorumfence.agent.diskwatch.core.DiskSettings;
+import io.quorumfence.agent.diskwatch.core.DiskView;
+import io.quorumfence.agent.diskwatch.core.MemoryView;
+import io.quorumfence.agent.diskwatch.core.Replicas;
+import io.quorumfence.agent.diskwatch.core.RunningVm;
+import io.quorumfence.agent.fencing.core.DiskFacts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.HostId;
@@ -22,6 +22,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.recovery.HugePages;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.sim.schedule.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -247,7 +248,7 @@ class DiskWatchesTest {
                         List.of("drbd " + volume),
                         !isReadOnly,
                         null);
-                disks.add(new RunningVm.Disk("vd" + i, List.of(source), false, false));
+                disks.add(new RunningVm.Disk("vd" + i, List.of(source), false));
             }
             vms.add(new RunningVm(new VmId(new UUID(1, lastVm)), 1, name, VM_MIB, RunningVm.Pause.NONE, disks));
         }
@@ -261,11 +262,15 @@ class DiskWatchesTest {
             if (failsWrites || result != ReadResult.READ) {
                 vms.forEach(vm -> take(new DiskInput.GuestError(vm.vm(), "vd0", false)));
             }
+            take(new DiskInput.Accepted(new RecoveryCalls.Destinations(
+                    vms.stream()
+                            .map(vm -> new RecoveryCalls.Destination(vm.vm(), List.of()))
+                            .toList(),
+                    List.of())));
             Predicate<VmId> runs = vm -> hosts.stream()
                     .flatMap(host -> host.vms.stream())
                     .anyMatch(one -> one.vm().equals(vm));
-            core.tick(new DiskSight(this, (vm, host) -> true, runs, limitMiB), seconds * SECOND)
-                    .forEach(this::carryOut);
+            core.tick(new DiskView(this, runs, limitMiB), seconds * SECOND).forEach(this::carryOut);
         }
 
         void carryOut(DiskCommand command) {
@@ -285,7 +290,7 @@ class DiskWatchesTest {
                         peer.core.answer(
                                 ask.question(),
                                 peer,
-                                new MemorySight(peer.availableMiB, peer.pools, hugeMiB, name -> 0),
+                                new MemoryView(peer.availableMiB, peer.pools, hugeMiB, name -> 0),
                                 seconds * SECOND)));
             } else if (command instanceof DiskCommand.TellAgent tell
                     && tell.observation() instanceof LocalObservation.DiskLost lost) {
@@ -329,7 +334,7 @@ class DiskWatchesTest {
         }
 
         @Override
-        public Optional<PeerObservation.VmsReported> report() {
+        public Optional<PeerObservation.VmsReported> report(boolean isEmptying) {
             return Optional.empty();
         }
     }

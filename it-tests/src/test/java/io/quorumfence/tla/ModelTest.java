@@ -33,6 +33,8 @@ class ModelTest {
                 "ArrivalCopied",
                 "ArrivalAborted",
                 "SwitchOverOneVm",
+                "WritersTwoHosts",
+                "IdleOneHost",
                 "DirectOneVm",
                 "ReportOneVm",
                 "InventoryTwoHosts",
@@ -168,7 +170,11 @@ class ModelTest {
                 arguments("SwitchOverOneVm", Set.of("NeedsWord"), "OneCopy"),
                 arguments("SwitchOverOneVm", Set.of("AwaitsJob"), "NoNeedlessLoss"),
                 arguments("SwitchOverOneVm", Set.of("ResumesSource"), "NeverFrozen"),
-                arguments("SwitchOverOneVm", Set.of("DiscardsOrphan"), "NeverFrozen"));
+                arguments("SwitchOverOneVm", Set.of("DiscardsOrphan"), "NeverFrozen"),
+                arguments("WritersTwoHosts", Set.of("LooksFirst"), "NoNeedlessPause"),
+                arguments("WritersTwoHosts", Set.of("AsksAgain"), "NoneIsOverlooked"),
+                arguments("WritersTwoHosts", Set.of("AgeAtQuestion"), "NoneIsOverlooked"),
+                arguments("WritersTwoHosts", Set.of("OrderOfHosts"), "OneGoesOn"));
     }
 
     static Stream<Arguments> rulesOfDefinitions() {
@@ -190,6 +196,8 @@ class ModelTest {
                 arguments("IntentTwoHosts", Set.of("AgentChecksIntent"), "OutcomeIsFinal"),
                 arguments("IntentTwoHosts", Set.of("StartNamesItsRun"), "OwnerIsNotUndone"),
                 arguments("IntentTwoHosts", Set.of("StopNamesItsRun"), "OwnerIsNotUndone"),
+                arguments("IdleOneHost", Set.of("CoreKnowsFirst"), "CountedRuns"),
+                arguments("IdleOneHost", Set.of("KeeperChecksAgain"), "CountedRuns"),
                 arguments("DisableOneStorage", Set.of("StoredFirst"), "ProvenHeldAnExpiry"),
                 arguments("DisableOneStorage", Set.of("HeldIsNotStored"), "ProvenHeldAnExpiry"),
                 arguments("DisableOneStorage", Set.of("DisabledRefuses"), "DisabledFencesNobody"),
@@ -287,6 +295,7 @@ class ModelTest {
                 arguments("TurnsThreeHosts", Set.of("AnswersExpire"), "OneAtATime"),
                 arguments("TurnsThreeHosts", Set.of("EachAnswerRenews"), "OneAtATime"),
                 arguments("TurnsThreeHosts", Set.of("NewAgentPauses"), "OneAtATime"),
+                arguments("TurnsThreeHosts", Set.of("NewHostStays"), "NoCascade"),
                 arguments("TurnsThreeHosts", Set.of("NoRule"), "NeverBoth"),
                 arguments("HoldOneHost", Set.of("HoldOnStorages"), "ProvenIsGone"),
                 arguments("HoldOneHost", Set.of("ShortBeforeBeat"), "ProvenIsGone"),

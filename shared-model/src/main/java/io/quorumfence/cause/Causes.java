@@ -12,7 +12,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeoutException;
 
-/** Says why something failed, without the name of a Java class. */
+/** Words an exception for the messages that operators read, without the name of a Java class. */
 public final class Causes {
     private Causes() {}
 

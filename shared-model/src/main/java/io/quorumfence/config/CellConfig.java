@@ -15,9 +15,9 @@ import java.util.List;
  * @param rhoPpm bound on the clock's rate error, parts per million
  * @param flight longest time a write handed to the fabric may still land (T_flight)
  * @param stormLimit fences per window, 0 for the published share of the cell
- * @param rejoin how this host comes back after one of its lives was fenced
+ * @param rejoin how this host comes back after one of its incarnations was fenced
  * @param hook who has to be asked before a VM starts on this host
- * @param ladder which rungs this host climbs against the others
+ * @param ladder which fencing methods this host tries against the others
  */
 public record CellConfig(
         CellId cell,
@@ -75,7 +75,7 @@ public record CellConfig(
                 FenceLadder.PLAIN);
     }
 
-    /** The same cell with other rungs. */
+    /** The same cell with other fencing methods. */
     public CellConfig climbing(FenceLadder other) {
         return with(deadlines, action, watchdog, rejoin, reaction, hook, other);
     }
@@ -134,14 +134,22 @@ public record CellConfig(
         return reaction.shadow() ? SelfFenceAction.SHADOW : reaction.on() ? action : SelfFenceAction.DISARMED;
     }
 
-    /** Whether the configured action is freeze. */
+    /** Whether the configured action is freeze or freeze-or-stop. */
     public boolean freezes() {
         return reaction.freezes() && action == SelfFenceAction.STOP_VMS;
     }
 
+    /** Whether it is a fault if this host cannot freeze. */
+    public boolean mustFreeze() {
+        return freezes() && !reaction.isFreezeOptional().orElse(false);
+    }
+
     /** An action of this host, as agent.yaml names it. */
     public String wordOf(SelfFenceAction own) {
-        return own == action && freezes() ? Reaction.FREEZE : own.word();
+        if (own != action || !freezes()) {
+            return own.word();
+        }
+        return mustFreeze() ? Reaction.FREEZE : Reaction.FREEZE_OR_STOP;
     }
 
     /** Position of a host in the member list; refuses a stranger. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What the members, planes, storages and the storm guard of a cell must be. Pure; any thread. */
+/** Checks the configured members, networks, storages and storm guard of a cell. Pure; any thread. */
 public final class CellRules {
     public static final int MEMBERS_MAX = 256;
     public static final int STORAGES_MAX = 5;
@@ -264,7 +264,7 @@ public final class CellRules {
         DeadlineRules.range("storm.window", config.stormWindow(), Duration.ofSeconds(1), Duration.ofHours(24));
     }
 
-    /** Whatever both planes lose together is the lease's to end, and it has to come first. */
+    /** Refuses a time below the lease: if a host loses storages and networks at once, its lease must end first. */
     public static void lostAfter(String key, Duration lost, CellConfig config) {
         DeadlineRules.range(key, lost, config.deadlines().self(), LOST_MAX);
     }

@@ -64,8 +64,8 @@ public final class DeadlineRules {
                 config.flight(),
                 "the margin covers the reset and writes that are still under way; raise margin");
         if (config.freezes() && !config.watchdog().isCounted()) {
-            throw new ConfigException("selfFence.action: freeze needs a watchdog, which resets a host that may not"
-                    + " resume; set watchdog.kind, or use stop-vms");
+            throw new ConfigException("selfFence.action: " + config.wordOf(config.action())
+                    + " needs a watchdog, which resets a host that may not resume; set watchdog.kind, or use stop-vms");
         }
         cooldown(config);
         return budget(config, profile);

@@ -3,10 +3,10 @@ package io.quorumfence.config;
 import java.time.Duration;
 
 /**
- * The spans that must fit each other (safety.md, profiles).
+ * The configured times of failure detection and self-fencing. {@link DeadlineRules} checks that they fit each other.
  *
  * @param beat h, time between two rounds
- * @param suspect T_suspect, silence on both planes before a host is suspected
+ * @param suspect T_suspect, silence on both the storages and the networks before a host is suspected
  * @param self T_self, length of the lease
  * @param act T_act, time the self-fence action may take before the watchdog ends it
  * @param watchdog T_wd, the watchdog's timeout

@@ -5,17 +5,17 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Which rungs are climbed against which host, and when. Rungs whose time has come are raced. The passive ones (reborn,
- * poison pill, time) wait all the while and cost nothing, so they have no place here.
+ * Which fencing methods are tried against which host, and when. All whose time has come run at once. The passive ones
+ * (reborn, poison pill, time) wait all the while and cost nothing, so they have no place here.
  *
- * @param hosts by suspect; a host without an entry has {@link Rungs#PLAIN}
+ * @param hosts by suspect; a host without an entry has {@link Methods#PLAIN}
  * @param powerFlight longest time a power command may still work after the process that gave it has ended
  * @param powerTimeout longest time one call of a host's fence devices may take
- * @param shellTimeout longest time from the decision to send a shell until nothing of it works any more
+ * @param shellTimeout longest time from the decision to fence by SSH until that attempt can have no more effect
  * @param waitsForLease whether a suspect keeps its renewals and its VMs until its own lease is over
  */
 public record FenceLadder(
-        Map<HostId, Rungs> hosts,
+        Map<HostId, Methods> hosts,
         Duration powerFlight,
         Duration powerTimeout,
         Duration shellTimeout,
@@ -23,16 +23,16 @@ public record FenceLadder(
     /** Two connection times, eight addresses 200 ms apart, a moment of grace, and the command, by their defaults. */
     public static final Duration SHELL_TIMEOUT = Duration.ofMillis(11_100);
 
-    /** No power anywhere, shells at once. */
+    /** No host has a fence device, and SSH fencing begins at once. */
     public static final FenceLadder PLAIN = new FenceLadder(Map.of(), Duration.ofSeconds(1), Duration.ofSeconds(8));
 
-    /** Shells within their default time. */
-    public FenceLadder(Map<HostId, Rungs> hosts, Duration powerFlight, Duration powerTimeout) {
+    /** With the default timeout of SSH fencing. */
+    public FenceLadder(Map<HostId, Methods> hosts, Duration powerFlight, Duration powerTimeout) {
         this(hosts, powerFlight, powerTimeout, SHELL_TIMEOUT);
     }
 
     /** Early fencing: a suspect is fenced as soon as it is claimed. */
-    public FenceLadder(Map<HostId, Rungs> hosts, Duration powerFlight, Duration powerTimeout, Duration shellTimeout) {
+    public FenceLadder(Map<HostId, Methods> hosts, Duration powerFlight, Duration powerTimeout, Duration shellTimeout) {
         this(hosts, powerFlight, powerTimeout, shellTimeout, false);
     }
 
@@ -49,9 +49,9 @@ public record FenceLadder(
     }
 
     /**
-     * When a rung begins and how long it is tried, counted from *execute*.
+     * When a fencing method begins and how long it is tried, counted from the mail that orders the VMs stopped.
      *
-     * @param atMost zero: as long as the claim is open
+     * @param atMost zero: as long as the fence claim is open
      */
     public record Span(Duration after, Duration atMost) {
         public static final Span ALWAYS = new Span(Duration.ZERO, Duration.ZERO);
@@ -68,21 +68,21 @@ public record FenceLadder(
      *     only be the flight time of a write apart
      * @param switchOn whether a peer that has switched the host off switches it on again after the proof
      */
-    public record Rungs(boolean powered, Span shell, Span power, boolean exactStatus, boolean switchOn) {
-        public static final Rungs PLAIN = new Rungs(false, Span.ALWAYS, Span.ALWAYS);
+    public record Methods(boolean powered, Span shell, Span power, boolean exactStatus, boolean switchOn) {
+        public static final Methods PLAIN = new Methods(false, Span.ALWAYS, Span.ALWAYS);
 
         /** For a host that stays off. */
-        public Rungs(boolean powered, Span shell, Span power, boolean exactStatus) {
+        public Methods(boolean powered, Span shell, Span power, boolean exactStatus) {
             this(powered, shell, power, exactStatus, false);
         }
 
         /** For devices that may report off early. */
-        public Rungs(boolean powered, Span shell, Span power) {
+        public Methods(boolean powered, Span shell, Span power) {
             this(powered, shell, power, false);
         }
     }
 
-    public Rungs of(HostId suspect) {
-        return hosts.getOrDefault(suspect, Rungs.PLAIN);
+    public Methods of(HostId suspect) {
+        return hosts.getOrDefault(suspect, Methods.PLAIN);
     }
 }

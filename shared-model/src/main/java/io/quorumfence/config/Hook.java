@@ -3,7 +3,7 @@ package io.quorumfence.config;
 import java.time.Duration;
 
 /**
- * The hook at the hypervisor.
+ * The settings of libvirt's hook, which asks the agent before any VM starts on this host.
  *
  * @param deadline libvirt waits no longer for it, unless an enforcing agent reports slow storage
  */

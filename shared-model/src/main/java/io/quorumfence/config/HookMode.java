@@ -4,7 +4,7 @@ package io.quorumfence.config;
 public enum HookMode {
     /** Nobody is asked. */
     OFF,
-    /** The agent is asked and claims what it allows; what it refuses is logged and started all the same. */
+    /** The agent takes ownership of the VMs that it allows. A start that it refuses is logged, and goes on. */
     WARN,
     /** What is not allowed does not start. */
     ENFORCE

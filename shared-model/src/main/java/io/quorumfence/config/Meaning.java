@@ -3,7 +3,7 @@ package io.quorumfence.config;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.WatchdogKind;
 
-/** What an action means for a failover, in a sentence: said at every start, by --check and by config explain. Pure. */
+/** Words what the self-fence action means for a failover, for each start, --check and config explain. Pure. */
 public final class Meaning {
     private Meaning() {}
 
@@ -28,7 +28,8 @@ public final class Meaning {
         String act = DurationText.of(config.deadlines().act());
         if (action == config.action() && config.freezes()) {
             return "when the lease expires, the VMs are frozen within " + act + "; they resume if a majority of the"
-                    + " hosts confirms that this host was not fenced, and otherwise the watchdog resets it";
+                    + " hosts confirms that this host was not fenced, and otherwise the watchdog resets it."
+                    + " If they cannot be frozen, they are stopped";
         }
         return switch (action) {
             case STOP_VMS ->

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is accepted and should be known: one line each, printed at every start. Pure; any thread. */
+/** Warns the operator at every start of settings that are valid but risky or slow, one line each. Pure; any thread. */
 public final class Notices {
     /** Few hosts are down sooner. */
     private static final Duration SHUTDOWN = Duration.ofSeconds(30);

@@ -2,7 +2,7 @@ package io.quorumfence.config;
 
 import java.time.Duration;
 
-/** The published presets. */
+/** The presets of deadlines, by which an operator trades a fast failover against patience with short outages. */
 public enum Profile {
     FAST(new Deadlines(ms(500), ms(2000), ms(6000), ms(1000), ms(2000), ms(3000)), ms(15_000)),
     NORMAL(new Deadlines(ms(1000), ms(3000), ms(10_000), ms(3000), ms(5000), ms(5000)), ms(30_000)),

@@ -3,9 +3,9 @@ package io.quorumfence.config;
 import java.util.List;
 
 /**
- * Where a sibling reaches a host for a fence.
+ * Where a peer logs in to a host to kill its VMs (SSH fencing).
  *
- * @param addresses tried all; silence on every one is unreachable
+ * @param addresses all are tried; the host is unreachable only if none answers
  * @param hostKey pinned public key, in OpenSSH's one-line form
  */
 public record SshTarget(List<String> addresses, int port, String user, String hostKey) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one storage means to the VMs of a host, and when its silence is told or acted on.
+ * The settings by which the agent decides when a silent storage is an alert, and when it stops the VMs on it.
  *
  * @param warnAfter silence after which it is an alert; empty for the cell's own pace
  * @param lostAfter how long a disk there may fail before its VM is stopped (decision 0130); empty for never

@@ -5,7 +5,7 @@ import io.quorumfence.model.Terms;
 import io.quorumfence.model.WatchdogKind;
 
 /**
- * How long an observer waits after the last sign of a host before time alone proves its end (safety.md, time rung):
+ * How long an observer waits after the last sign of a host before time alone proves its end (safety.md, time method):
  * {@code (T_self + T_act + 2 * T_wd) * (1 + rho) / (1 - rho) + margin}, with the margin that the host publishes.
  * Pure; any thread.
  */

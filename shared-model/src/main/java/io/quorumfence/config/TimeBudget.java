@@ -3,7 +3,7 @@ package io.quorumfence.config;
 import java.time.Duration;
 
 /**
- * How long a failover of a host takes when nothing answers.
+ * How long a failover takes when nothing answers, so that operators are told if their deadlines make it longer.
  *
  * @param takeover T_takeover of the deadlines in force
  * @param published the profile's promise, power loss to ALLOW

@@ -1,11 +1,11 @@
 package io.quorumfence.model;
 
 /**
- * The answer to an {@link AckRequest}.
+ * A peer's answer to an {@link AckRequest}. Acknowledgements by a majority of the hosts renew the asker's lease.
  *
  * @param nonce opaque to the receiver, echoed in its next request; the sender's own clock reading
- * @param token with FENCED, the claim that binds the sender; otherwise 0, or from a host with the action freeze the
- *     newest record version that it knows or has promised under; between an agent and a stand-in it may name a
+ * @param token with FENCED, the fence claim that binds the sender; otherwise 0, or from a host with the action freeze
+ *     the newest record version that it knows or has promised under; between an agent and a stand-in it may name a
  *     {@link #permit}
  */
 public record Ack(
@@ -26,8 +26,8 @@ public record Ack(
     }
 
     /**
-     * With ACKNOWLEDGED, a direct permit that the stand-in shall give up if it is unused. With ABSTAINED, one that it
-     * has given up; the counter is then its own. 0 for none.
+     * With ACKNOWLEDGED, a permit that was granted and redeemed in one change, which the stand-in shall give up if it
+     * is unused. With ABSTAINED, one that it has given up; the counter is then the stand-in's own. 0 for none.
      */
     public long permit() {
         return token > PERMIT ? token - PERMIT : 0;
@@ -37,7 +37,7 @@ public record Ack(
     public enum Kind {
         /** Counts towards the renewal of that round. */
         ACKNOWLEDGED,
-        /** The sender is bound by a claim on this life. */
+        /** The sender must not acknowledge the asker's incarnation, because of a fence claim on it. */
         FENCED,
         /** The sender may not acknowledge anybody yet (not joined, or another membership). */
         ABSTAINED,

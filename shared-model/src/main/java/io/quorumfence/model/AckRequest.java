@@ -1,11 +1,11 @@
 package io.quorumfence.model;
 
 /**
- * "Acknowledge me": sent to every peer on every plane, each round.
+ * Asks a peer to help renew the sender's lease. A host sends it to every peer on every network, each round.
  *
- * @param sequence number of the round; the round's send time is the sender's own secret
- * @param echo the nonce of the newest acknowledgement the sender has from this peer, 0 if none: only an echo of a
- *     recent one makes the request count as seen (rule 19b)
+ * @param sequence number of the round; only the sender knows when it sent that round
+ * @param echo the nonce of the newest acknowledgement the sender has from this peer, 0 if none. Without a recent one
+ *     the request is no sign of life, or a host that can only send would block its own failover (rule 19b)
  * @param standIn the sender is the host's stand-in, so its agent is away or stalled
  * @param noVms the stand-in has lately found no VM's process on its host
  * @param votes the sender is a stand-in that gives opinions and promises

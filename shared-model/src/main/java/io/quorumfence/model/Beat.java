@@ -3,14 +3,15 @@ package io.quorumfence.model;
 import java.util.Optional;
 
 /**
- * One heartbeat, as it lies in the host's own slot of a quorum storage.
+ * One heartbeat in the host's own slot of a quorum storage. Writing it renews the lease, and shows peers a live host.
  *
  * @param sequence grows with every beat of one incarnation; only a change of (incarnation, sequence) is evidence
  * @param recordVersion the newest decided record version this host has applied
  * @param membership version of the member and storage lists the host counts with (rule 14)
  * @param epoch version of the set of gone hosts the host counts with (rule 15, decision 0003)
- * @param obeyed the claim whose *execute* this life has obeyed (poison pill): the life is latched, every protected VM
- *     of it was verified gone behind the latch, and nothing was in flight. Only a latched beat says so
+ * @param obeyed the fence claim whose order to stop the VMs this incarnation has obeyed (poison pill): its lease has
+ *     expired for good, every protected VM was then verified gone, and nothing was in flight. Only a beat in the phase
+ *     {@code LATCHED} may have one
  */
 public record Beat(
         HostId host,
@@ -29,9 +30,9 @@ public record Beat(
         }
     }
 
-    /** Whether this beat is newer than the other; a lower one is never a change (rule 2). */
+    /** Whether this beat is newer than the other; an older one that lands late is no sign of life (rule 2). */
     public boolean isNewerThan(Beat other) {
-        int byLife = incarnation.compareTo(other.incarnation);
-        return byLife > 0 || (byLife == 0 && sequence > other.sequence);
+        int byIncarnation = incarnation.compareTo(other.incarnation);
+        return byIncarnation > 0 || (byIncarnation == 0 && sequence > other.sequence);
     }
 }

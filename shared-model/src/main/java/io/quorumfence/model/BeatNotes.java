@@ -1,8 +1,9 @@
 package io.quorumfence.model;
 
 /**
- * What a beat says beside its terms. Released agents reject a beat with unknown bytes, so the notes are the part of
- * T_act below a millisecond. An older agent takes them for a slightly longer T_act, and its own beats have none.
+ * What a beat tells peers for the proofs by time and by Ceph's blocklist, beside its terms. Released agents reject a
+ * beat with unknown bytes, so the notes are encoded in the part of T_act below a millisecond. An older agent takes them
+ * for a slightly longer T_act, and its own beats have none.
  *
  * @param timed the beat's sequence is not below its host's clock at the time when the beat began (rule 2)
  * @param guard a digest of the Ceph cluster and the addresses that the host's blocklist guard uses; 0 unless the host

@@ -4,8 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The proof by Ceph's blocklist (rule 28). Released agents reject a record with an unknown fencing method, so it is
- * stored as a proof by time with this evidence. The text is a stored format.
+ * The proof that a host's VMs cannot write because Ceph rejects them, ahead of its watchdog deadline (rule 28).
+ * Released agents reject a record with an unknown fencing method, so it is stored as a proof by time with this
+ * evidence. The text is a stored format.
  */
 public final class BlocklistProof {
     private static final String HEAD = "Ceph's blocklist rejects the host; its watchdog deadline passes within ";
@@ -16,7 +17,7 @@ public final class BlocklistProof {
 
     /** @param deadlineInNs the longest time, on any host's clock, until the watchdog has ended the host's VMs */
     public static Proof of(long deadlineInNs) {
-        return new Proof(Rung.TIME, ProofLevel.VMS_GONE, HEAD + (deadlineInNs / SECOND_NS + 1) + " s");
+        return new Proof(FencingMethod.TIME, ProofLevel.VMS_GONE, HEAD + (deadlineInNs / SECOND_NS + 1) + " s");
     }
 
     public static boolean isIn(String evidence) {

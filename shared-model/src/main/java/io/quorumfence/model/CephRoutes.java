@@ -3,7 +3,7 @@ package io.quorumfence.model;
 import java.util.Set;
 
 /**
- * Ways to a Ceph cluster, as a VM's definition names them: monitors and configuration files.
+ * The monitors and configuration files by which a VM reaches Ceph. They show whether the blocklist would stop it.
  *
  * @param routes each made by {@link #monitor} or {@link #config}
  */

@@ -2,7 +2,7 @@ package io.quorumfence.model;
 
 import java.util.Optional;
 
-/** One fence decision about one incarnation of one host, as the cell record holds it. */
+/** A fence claim: the decision in the cell record that the claimer fences one incarnation of the suspect. */
 public record Claim(
         FenceToken token,
         HostId suspect,
@@ -17,12 +17,12 @@ public record Claim(
         }
     }
 
-    /** What a host says of the end of its own life, with nobody's claim before it. */
-    public static Claim ownWord(FenceToken token, HostId host, Incarnation life, Proof proof) {
-        return new Claim(token, host, life, host, life, ClaimStage.PROVEN, Optional.of(proof));
+    /** A proven claim by which a host itself declares its incarnation over, although no peer has fenced it. */
+    public static Claim ownWord(FenceToken token, HostId host, Incarnation incarnation, Proof proof) {
+        return new Claim(token, host, incarnation, host, incarnation, ClaimStage.PROVEN, Optional.of(proof));
     }
 
-    /** Its token is its own within a cell. */
+    /** Hashes only the token, which is unique within a cell. */
     @Override
     public int hashCode() {
         return token.hashCode();
@@ -32,7 +32,7 @@ public record Claim(
         return stage.isOpen();
     }
 
-    /** Whether nobody claimed the host: it has said itself that this life is over (decisions 0120 and 0202). */
+    /** Whether nobody claimed the host: it has said itself that this incarnation is over (decisions 0120 and 0202). */
     public boolean isOwnWord() {
         return claimer.equals(suspect);
     }
@@ -41,9 +41,9 @@ public record Claim(
         return stage == ClaimStage.PROVEN;
     }
 
-    /** Whether the suspect's given life is spoken of: a claim on (S, c) binds every i up to c (rule 3). */
-    public boolean binds(HostId host, Incarnation life) {
-        return suspect.equals(host) && life.counter() <= incarnation.counter();
+    /** Whether the claim covers this incarnation: it covers the named and earlier ones, no later one (rule 3). */
+    public boolean binds(HostId host, Incarnation hostIncarnation) {
+        return suspect.equals(host) && hostIncarnation.counter() <= incarnation.counter();
     }
 
     public Claim at(ClaimStage next) {
@@ -54,7 +54,7 @@ public record Claim(
         return new Claim(token, suspect, incarnation, claimer, claimerIncarnation, ClaimStage.PROVEN, Optional.of(by));
     }
 
-    public Claim takenOverBy(HostId newClaimer, Incarnation itsLife) {
-        return new Claim(token, suspect, incarnation, newClaimer, itsLife, stage, proof);
+    public Claim takenOverBy(HostId newClaimer, Incarnation itsIncarnation) {
+        return new Claim(token, suspect, incarnation, newClaimer, itsIncarnation, stage, proof);
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumfence.model;
 
-/** Where a claim stands in the record; final stages are never left (rules 7 and 8). */
+/** How far a fence claim has come in the cell record. It never leaves one of the last three (rules 7 and 8). */
 public enum ClaimStage {
     CLAIMED,
     POWER_INTENT,

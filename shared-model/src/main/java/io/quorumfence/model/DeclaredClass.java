@@ -2,7 +2,7 @@ package io.quorumfence.model;
 
 import java.util.Locale;
 
-/** The class that a VM's own definition asks for. */
+/** The class that a VM's own definition asks for, which says whether fencing is to stop the VM or to ignore it. */
 public enum DeclaredClass {
     /** It says nothing: protected. */
     NONE,

@@ -5,7 +5,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What an agent has learned about other hosts' fence devices. It is kept on the local disk.
+ * Whose fence devices this agent has seen answer rightly or wrongly, which decides whether it believes their "off". It
+ * is kept on the local disk.
  *
  * @param trusted their devices have reported them as on while they were running
  * @param distrusted their devices have reported them as off while they were running

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param leaving it is protected again for every host that knows; permits wait until all of them do (decision 0042)
  * @param by who wanted it, for people
  * @param why for people
- * @param heard lives that treat the VM as protected again, whatever becomes of their agent
+ * @param heard the incarnations that treat the VM as protected again, whatever becomes of their agent
  */
 public record Exemption(
         VmId vm, long id, long turn, boolean leaving, String by, String why, Map<HostId, Incarnation> heard) {
@@ -44,14 +44,14 @@ public record Exemption(
         return new Exemption(vm, id, turn, true, by, why, heard);
     }
 
-    public Exemption heardBy(HostId host, Incarnation life) {
+    public Exemption heardBy(HostId host, Incarnation incarnation) {
         Map<HostId, Incarnation> more = new TreeMap<>(heard);
-        more.put(host, life);
+        more.put(host, incarnation);
         return new Exemption(vm, id, turn, leaving, by, why, more);
     }
 
-    /** Whether exactly this life has said that it treats the VM as protected again. */
-    public boolean isHeardBy(HostId host, Incarnation life) {
-        return life.equals(heard.get(host));
+    /** Whether exactly this incarnation has said that it treats the VM as protected again. */
+    public boolean isHeardBy(HostId host, Incarnation incarnation) {
+        return incarnation.equals(heard.get(host));
     }
 }

@@ -1,6 +1,10 @@
 package io.quorumfence.model;
 
-/** Number of a fence decision; within a cell it only grows and is never reused (I4). */
+/**
+ * The number of a fence claim. Mailbox entries, promises and beats name a claim by it, and hosts look it up in the cell
+ * record to tell whether the claim still binds them. Within a cell it only grows and is never reused (I4), so a late
+ * message about a withdrawn claim cannot pass for one about a newer claim.
+ */
 public record FenceToken(long value) implements Comparable<FenceToken> {
     public FenceToken {
         if (value <= 0) {

@@ -1,8 +1,8 @@
 package io.quorumfence.model;
 
 /**
- * What the record knows of one host's newest life.
+ * A host's newest incarnation in the cell record, from which agents learn who has joined and who still counts.
  *
- * @param gone HOST_GONE was proven for this life: the host is out of every count until it joins anew (rule 15)
+ * @param gone this incarnation is proven to have stopped, so the host counts in no majority until it rejoins (rule 15)
  */
 public record HostEntry(HostId host, Incarnation incarnation, boolean gone) {}

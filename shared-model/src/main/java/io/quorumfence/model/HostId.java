@@ -17,7 +17,7 @@ public record HostId(String value) implements Comparable<HostId> {
         }
     }
 
-    /** As a record's own, spelled out: no other question is asked so often. */
+    /** Does what a record's generated method does. It is written out for speed, because ids are compared so often. */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other || (other instanceof HostId id && value.equals(id.value));

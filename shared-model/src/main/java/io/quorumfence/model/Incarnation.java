@@ -4,8 +4,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of one host: a counter kept in the cell record and the kernel's boot id. A latched host comes back with a
- * higher counter in the same boot; a rebooted one with a higher counter and another boot id.
+ * One incarnation of one host: a counter kept in the cell record and the kernel's boot id. A host whose lease has
+ * expired for good rejoins with a higher counter in the same boot. A rebooted one rejoins with a higher counter and
+ * another boot id. Fence claims and permits name an incarnation, so that an old one does not apply to a host that has
+ * come back.
  */
 public record Incarnation(long counter, UUID bootId) implements Comparable<Incarnation> {
     public Incarnation {
@@ -14,21 +16,26 @@ public record Incarnation(long counter, UUID bootId) implements Comparable<Incar
         }
     }
 
-    /** Whether this life began after the other, by the counter alone. */
+    /** Whether this incarnation began after the other, by the counter alone. */
     public boolean isLaterThan(Incarnation other) {
         return counter > other.counter;
     }
 
-    /** Whether this is a later life after a new kernel boot: nothing of the other can still run (rung reborn). */
+    /**
+     * Whether this is a later incarnation after a new kernel boot: nothing of the other can still run (fencing method
+     * reborn).
+     */
     public boolean isRebornFrom(Incarnation other) {
         return counter > other.counter && !bootId.equals(other.bootId);
     }
 
-    /** As a record's own, the counter first: it mostly tells. */
+    /** Does what a record's generated method does, but compares the counter first, which usually decides. */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other
-                || (other instanceof Incarnation life && counter == life.counter && bootId.equals(life.bootId));
+                || (other instanceof Incarnation incarnation
+                        && counter == incarnation.counter
+                        && bootId.equals(incarnation.bootId));
     }
 
     @Override

@@ -1,7 +1,8 @@
 package io.quorumfence.model;
 
 /**
- * How one storage operation ended. Times are the lane's own reading of CLOCK_MONOTONIC_RAW around all its steps.
+ * How one storage operation ended, from which the core decides whether a beat or a vote counts. Times are the worker's
+ * own reading of CLOCK_MONOTONIC_RAW around all its steps.
  *
  * @param detail one line for people; empty when {@code ok}
  */

@@ -1,6 +1,6 @@
 package io.quorumfence.model;
 
-/** A peer's second opinion of a suspect. */
+/** Whether a peer still sees a suspect. A host asks before it makes a fence claim, as its own view may be wrong. */
 public enum Opinion {
     /** Acknowledged it, or saw its beats change, within the suspicion time: the attempt ends (I5). */
     SEEN,

@@ -3,9 +3,7 @@ package io.quorumfence.model;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A datagram that is no part of a renewal.
- */
+/** A datagram between hosts that renews no lease, such as a question to a stand-in or a request to join. */
 public sealed interface PeerMessage {
     HostId from();
 
@@ -17,7 +15,7 @@ public sealed interface PeerMessage {
      * @param echo the sequence of the stand-in's newest request; it ignores an old question
      * @param askedNs the asker's clock, which the vote repeats
      * @param silenceNs for how long the stand-in must have heard nothing of the suspect
-     * @param token the claim to promise for; empty for an opinion
+     * @param token the fence claim to promise for; empty for an opinion
      * @param recordVersion a version of the record that has this claim
      */
     record Question(

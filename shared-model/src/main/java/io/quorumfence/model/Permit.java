@@ -7,8 +7,9 @@ import java.util.Optional;
  *
  * @param id unique in the cell, drawn from the same rising counter as fence tokens
  * @param requestId the caller's idempotency key: the same key gets the same permit
- * @param claim the proven claim it rests on; empty when a host's own word was the proof
- * @param ttlMs a hint for the destination's clock; expiry alone ends nothing (rule 11)
+ * @param claim the proven fence claim it rests on; empty when a host's own word was the proof
+ * @param ttlMs a hint for the destination's clock; expiry alone ends nothing, because a slow start may still succeed
+ *     (rule 11)
  */
 public record Permit(
         long id,
@@ -18,7 +19,7 @@ public record Permit(
         HostId destination,
         Incarnation destinationIncarnation,
         PermitStage stage,
-        Rung rung,
+        FencingMethod rung,
         Optional<FenceToken> claim,
         long ttlMs) {
     public static final int REQUEST_ID_MAX = 64;
@@ -35,7 +36,7 @@ public record Permit(
         }
     }
 
-    /** Its number is its own within a cell. */
+    /** Hashes only the id, which is unique within a cell. */
     @Override
     public int hashCode() {
         return Long.hashCode(id);
@@ -45,19 +46,19 @@ public record Permit(
         return new Permit(id, requestId, vm, lastHost, destination, destinationIncarnation, next, rung, claim, ttlMs);
     }
 
-    /** Whether a caller may not have this id: it is for a host's own claims, which are judged otherwise. */
+    /** Whether callers must not use this id, because it denotes a VM claim: a permit that a host takes for itself. */
     public static boolean isReserved(String requestId) {
         return requestId.startsWith(START_CLAIM) || requestId.startsWith(RUN_CLAIM) || requestId.startsWith(MOVE_CLAIM);
     }
 
-    /** Whether its destination took it for itself, at its hook's question. */
+    /** Whether this is a VM claim: a permit that its destination took for itself, such as when its hook asked. */
     public boolean isClaim() {
         return isStartClaim() || requestId.startsWith(RUN_CLAIM) || isMove();
     }
 
     /**
-     * Whether it only says that the VM may come: before a process of it begins here, a claim for that start takes its
-     * place.
+     * Whether this permit only announces a migration to its destination. Before the VM's qemu begins there, a VM claim
+     * for that start takes its place.
      */
     public boolean isMove() {
         return requestId.startsWith(MOVE_CLAIM);
@@ -67,9 +68,9 @@ public record Permit(
         return requestId.startsWith(START_CLAIM);
     }
 
-    /** Whether it is in force in this life of its destination. */
-    public boolean isHeldBy(HostId host, Incarnation life) {
-        return stage == PermitStage.REDEEMED && destination.equals(host) && destinationIncarnation.equals(life);
+    /** Whether it is in force in this incarnation of its destination. */
+    public boolean isHeldBy(HostId host, Incarnation incarnation) {
+        return stage == PermitStage.REDEEMED && destination.equals(host) && destinationIncarnation.equals(incarnation);
     }
 
     /** Whether the VM may start or run because of this permit. */

@@ -1,6 +1,6 @@
 package io.quorumfence.model;
 
-/** Life of a permit in the record (rule 11): GRANTED ends as REDEEMED or ENDED, exactly one wins. */
+/** A permit's stage. A start (REDEEMED) and a timeout (ENDED) race in the record, and only one wins (rule 11). */
 public enum PermitStage {
     GRANTED,
     REDEEMED,

@@ -3,7 +3,7 @@ package io.quorumfence.model;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Names one network plane, for example management or storage. */
+/** Names one network between the hosts, such as management or storage. Settings and alerts call it a plane. */
 public record PlaneId(String value) implements Comparable<PlaneId> {
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
@@ -14,7 +14,7 @@ public record PlaneId(String value) implements Comparable<PlaneId> {
         }
     }
 
-    /** As a record's own, spelled out: it is a key of much that every step looks at. */
+    /** Does what a record's generated method does. It is written out for speed: every step looks up these ids. */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other || (other instanceof PlaneId id && value.equals(id.value));

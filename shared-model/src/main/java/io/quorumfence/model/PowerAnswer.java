@@ -1,6 +1,6 @@
 package io.quorumfence.model;
 
-/** How a call of the fence devices of a host ended; by then every process of it is gone. */
+/** What a host's fence devices answered, on which a proof by power rests. Every process of the call has ended. */
 public enum PowerAnswer {
     /** Every device of a level says that it gives no power, and none says the opposite. The answer to a status. */
     OFF,

@@ -3,12 +3,13 @@ package io.quorumfence.model;
 import java.util.Optional;
 
 /**
- * A peer's answer to "be bound by claim k".
+ * A peer's answer when a claimer asks it to promise that it will not acknowledge the suspect any more.
  *
- * @param ageNs time since the peer last acknowledged the suspect, at most the age of its agent process (rule 2);
- *     meaningful only for {@link Kind#PROMISED}
+ * @param ageNs time since the peer last acknowledged the suspect, at most the age of its agent process, because a
+ *     restart forgets that time (rule 2); meaningful only for {@link Kind#PROMISED}
  * @param terms those of the last request that it acknowledged, if it knows any
- * @param epoch gone-set version in the last request of the suspect that this peer acknowledged, 0 if none
+ * @param epoch version of the set of gone hosts in the last request of the suspect that this peer acknowledged, 0 if
+ *     none
  */
 public record PromiseAnswer(Kind kind, long ageNs, Optional<ShownTerms> terms, long epoch) {
 
@@ -16,7 +17,7 @@ public record PromiseAnswer(Kind kind, long ageNs, Optional<ShownTerms> terms, l
     public enum Kind {
         PROMISED,
         SEEN,
-        /** The peer's record does not show the claim, or it has not joined. */
+        /** The peer's record does not show the fence claim, or it has not joined. */
         REFUSED
     }
 

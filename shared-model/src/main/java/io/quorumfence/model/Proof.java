@@ -1,7 +1,10 @@
 package io.quorumfence.model;
 
-/** What closed a claim. The evidence is one line for people, redacted, at most 200 characters. */
-public record Proof(Rung rung, ProofLevel level, String evidence) {
+/**
+ * How a fence claim was proven. Once the cell record has it, the suspect's VMs may get permits to start elsewhere. The
+ * evidence is one line for people, redacted, at most 200 characters.
+ */
+public record Proof(FencingMethod rung, ProofLevel level, String evidence) {
     public static final int EVIDENCE_MAX = 200;
 
     public Proof {

@@ -37,14 +37,6 @@ public final class RecurringJob {
         this.limitNs = limitNs;
     }
 
-    public RecurringJob copy() {
-        RecurringJob twin = new RecurringJob(task, limitNs);
-        twin.isDue = isDue;
-        twin.sinceNs = sinceNs;
-        twin.errors = errors;
-        return twin;
-    }
-
     /** Expects successes from now on, unless it does so already. */
     public void due(long nowNs) {
         if (!isDue) {

@@ -3,7 +3,7 @@ package io.quorumfence.model;
 import java.util.Optional;
 
 /**
- * Terms, and where they stand in what their host has said: beats and requests are counted together.
+ * A host's terms with the sequence that published them, so that a claimer can tell which are the newest.
  *
  * @param sequence of the beat or request that showed them
  */

@@ -16,7 +16,7 @@ public final class ShutdownProof {
 
     public static Proof of(HostId host, Optional<Long> cellOrder) {
         String how = cellOrder.map(order -> WITH_CELL + order).orElse(" was shut down without a VM");
-        return new Proof(Rung.HOST_SAYS, ProofLevel.VMS_GONE, host + how);
+        return new Proof(FencingMethod.HOST_SAYS, ProofLevel.VMS_GONE, host + how);
     }
 
     /** The revision of the order that a proof's evidence names; 0 for none. */

@@ -3,7 +3,8 @@ package io.quorumfence.model;
 import java.util.Optional;
 
 /**
- * One block as it was read: valid, validly empty, or unknown. A block that fails its checks is unknown and never empty.
+ * One block of a quorum storage as it was read: valid, validly empty, or unknown. A block that fails its checks is
+ * unknown and never empty, so that the core cannot overlook a vote or a fence claim in it.
  *
  * @param unknown true when neither copy of the block could be verified
  */

@@ -1,6 +1,6 @@
 package io.quorumfence.model;
 
-/** What a sibling learned on the suspect; everything that is not exactly one of the first three is ambiguous. */
+/** What SSH fencing found on the suspect. Only the first proves its VMs gone; an unclear answer is ambiguous. */
 public enum SshVerdict {
     CONFIRMED_DEAD,
     STILL_ALIVE,

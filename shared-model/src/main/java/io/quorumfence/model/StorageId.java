@@ -14,7 +14,7 @@ public record StorageId(String value) implements Comparable<StorageId> {
         }
     }
 
-    /** As a record's own, spelled out: it is a key of much that every step looks at. */
+    /** Does what a record's generated method does. It is written out for speed: every step looks up these ids. */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other || (other instanceof StorageId id && value.equals(id.value));

@@ -8,9 +8,9 @@ package io.quorumfence.model;
  *     hold when the terms were sent, and older agents take it for a long lease
  * @param actNs time T_act the action may take before the watchdog ends it; 0 for a reboot
  * @param watchdogNs the watchdog's real timeout T_wd
- * @param armed whether the keeper holds a finite expiry on an open watchdog (rule 12)
- * @param suspectNs silence below this must not make the host a suspect (rule 16); its lowest bit says that a long
- *     lease is that of a lone host, which older agents take for a hold
+ * @param armed whether the keeper will let the watchdog reset the host at an expiry, so time can prove it (rule 12)
+ * @param suspectNs silence below this must not make the host a suspect, as it may only be slow (rule 16); its lowest
+ *     bit says that a long lease is that of a lone host, which older agents take for a hold
  * @param marginNs reset time plus flight time of I/O already handed to the fabric; its lowest bit is the idle
  *     promise, because format 1 has no spare field and older agents pass the value on unchanged
  */
@@ -35,7 +35,7 @@ public record Terms(
         return armed && watchdog.isCounted() && watchdogNs > 0 && action.isEnforceable();
     }
 
-    /** Level that a proof by time reaches under these terms (rule 1). */
+    /** Whether a proof by time under these terms shows that the host has stopped, or only its VMs (rule 1). */
     public ProofLevel timeLevel() {
         return action.isReset() && !promisesIdleEnd() ? ProofLevel.HOST_GONE : ProofLevel.VMS_GONE;
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The VMs a host said it has.
+ * The VMs that a host says it has, from which peers learn whether a VM may still run there.
  *
  * @param complete false when the list was cut short or could not be read: it then stands for "any VM" (rule 13)
  */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the definition of a running VM says that matters here.
+ * What fencing needs of a running VM's definition: whether to stop it, and where its last writes may still land.
  *
  * @param disks paths of its disks and of what they are built on; what has no path on this host is left out
  * @param declared the class it asks for

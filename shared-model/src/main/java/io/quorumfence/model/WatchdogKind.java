@@ -1,6 +1,6 @@
 package io.quorumfence.model;
 
-/** What stands behind the keeper. */
+/** Which watchdog a host's keeper feeds, and so whether peers may count on a reset for a proof by time. */
 public enum WatchdogKind {
     /** No watchdog: no proof by time for this host. */
     NONE,
@@ -8,7 +8,7 @@ public enum WatchdogKind {
     DEVICE,
     /** The kernel's software watchdog, counted only where an operator accepted it. */
     SOFTDOG,
-    /** The lab's stand-in, counted only under an explicit lab setting that the beat shows. */
+    /** The lab's imitation, counted only under an explicit lab setting that the beat shows. */
     FIFO_LAB;
 
     /** Whether a reset by this watchdog may be counted on. A softdog arrives here only when it was accepted. */

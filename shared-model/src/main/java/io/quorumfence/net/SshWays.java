@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tries a host's login, and then its address on each network, until ssh connects. Internal; any thread. */
+/** Lets {@code qf} reach a host despite a dead network: tries its login, then each address. Internal; any thread. */
 public final class SshWays {
     /** The way that names no address. */
     public static final String LOGIN = "";

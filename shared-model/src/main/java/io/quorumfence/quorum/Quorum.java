@@ -3,7 +3,7 @@ package io.quorumfence.quorum;
 import java.util.Collection;
 import java.util.Set;
 
-/** Arithmetic of majorities and of the sets that meet every majority. Pure; any thread. */
+/** Counts how many hosts or storages renew a lease or decide, and how many can prevent that. Pure; any thread. */
 public final class Quorum {
     private Quorum() {}
 

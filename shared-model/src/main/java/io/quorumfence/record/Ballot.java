@@ -1,6 +1,6 @@
 package io.quorumfence.record;
 
-/** Number of one attempt to decide a version; ordered by round, then by host index, so no two hosts share one. */
+/** Ranks competing attempts to decide a version of the cell record: by round, then by host index, so none tie. */
 public record Ballot(long round, int hostIndex) implements Comparable<Ballot> {
     public static final Ballot ZERO = new Ballot(0, 0);
 

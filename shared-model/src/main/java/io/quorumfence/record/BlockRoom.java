@@ -5,8 +5,11 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
- * What a ballot block has room for: the decided record whole, and beside it the next one. A value that does not fit can
- * never be written, so it must not become a candidate: its host would try for ever, and decide nothing else.
+ * Checks whether a change of the cell record fits on the storages, before a host proposes it.
+ *
+ * <p>A host's ballot block has a fixed size, and holds both the decided record and the proposed next version. A version
+ * that does not fit can never be written: its host would try for ever, and decide nothing else. Permits may fill only a
+ * part of the block, so that a full record still has room to fence a host.
  *
  * @param bytesOf size of a block as it is written; pure
  * @param bytes room in a block of the smallest storage
@@ -14,7 +17,7 @@ import java.util.function.ToIntFunction;
 public record BlockRoom(ToIntFunction<BallotBlock> bytesOf, int bytes) {
     /** Left for ballots, which grow a little, and for the claims that come when permits have taken their half. */
     static final int RESERVE = 1024;
-    /** What the successor of a large record may spell anew: hosts, fence claims and the ended permits that are kept. */
+    /** Bytes reserved for what a large record's next version changes: hosts, fence claims and ended permits. */
     private static final int SUCCESSOR = 56 * 1024;
     /** The most that is kept for failovers: a permit for every VM of a full host. */
     private static final int FAILOVERS = 64 * 1024;

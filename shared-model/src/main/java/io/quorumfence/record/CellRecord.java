@@ -22,7 +22,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The whole truth of a cell: an immutable value of the register, one per version.
+ * What the agents have agreed on: the members, fence claims and permits, by which they decide where a VM may start. It
+ * is an immutable value of the register, one per version.
  *
  * @param version 1 is what {@code storage-init} wrote; every decision adds one
  * @param membership version of the member and storage lists (rule 14)
@@ -158,10 +159,10 @@ public record CellRecord(
         return Optional.ofNullable(hosts.get(host));
     }
 
-    /** Whether exactly this life is the newest one that joined. */
-    public boolean isJoined(HostId host, Incarnation life) {
+    /** Whether exactly this incarnation is the newest one that joined. */
+    public boolean isJoined(HostId host, Incarnation incarnation) {
         HostEntry entry = hosts.get(host);
-        return entry != null && entry.incarnation().equals(life);
+        return entry != null && entry.incarnation().equals(incarnation);
     }
 
     public Optional<Claim> claim(FenceToken token) {
@@ -173,20 +174,23 @@ public record CellRecord(
         return Optional.empty();
     }
 
-    /** The open claim that binds this life, if there is one. Any further one is a superseded intent (I4). */
-    public Optional<Claim> openClaimOn(HostId host, Incarnation life) {
+    /** The open claim that binds this incarnation, if there is one. Any further one is a superseded intent (I4). */
+    public Optional<Claim> openClaimOn(HostId host, Incarnation incarnation) {
         for (Claim claim : claims) {
-            if (claim.isOpen() && claim.binds(host, life)) {
+            if (claim.isOpen() && claim.binds(host, incarnation)) {
                 return Optional.of(claim);
             }
         }
         return Optional.empty();
     }
 
-    /** A claim that binds this life and was not withdrawn or abandoned: its life is or will be proven over. */
-    public Optional<Claim> standingClaimOn(HostId host, Incarnation life) {
+    /**
+     * A claim that binds this incarnation and was not withdrawn or abandoned: its incarnation is or will be proven
+     * over.
+     */
+    public Optional<Claim> standingClaimOn(HostId host, Incarnation incarnation) {
         for (Claim claim : claims) {
-            if ((claim.isOpen() || claim.isProven()) && claim.binds(host, life)) {
+            if ((claim.isOpen() || claim.isProven()) && claim.binds(host, incarnation)) {
                 return Optional.of(claim);
             }
         }
@@ -198,7 +202,7 @@ public record CellRecord(
         return PowerRules.successor(claim, this).isPresent();
     }
 
-    /** Whether a proof stands on the host's newest life. */
+    /** Whether a proof stands on the host's newest incarnation. */
     public boolean isOver(HostEntry entry) {
         return standingClaimOn(entry.host(), entry.incarnation())
                 .filter(Claim::isProven)
@@ -210,7 +214,7 @@ public record CellRecord(
         return PowerRules.isHolderGone(claim, this);
     }
 
-    /** Whether a claim on an earlier life of the host is still open: the boot barrier (safety.md). */
+    /** Whether a claim on an earlier incarnation of the host is still open: the boot barrier (safety.md). */
     public boolean isBarred(HostId host) {
         for (Claim claim : claims) {
             if (claim.isOpen() && claim.suspect().equals(host)) {
@@ -392,7 +396,7 @@ public record CellRecord(
 
         CellRecord next() {
             CellRecord next = build();
-            Set<HostId> gone = EndedLives.uncounted(next);
+            Set<HostId> gone = EndedIncarnations.uncounted(next);
             if (!gone.equals(next.gone())) {
                 // No host ever counts with an epoch that this change began, so it is replaced.
                 int kept = history.size() - (next.epoch() == from.epoch() ? 0 : 1);

@@ -2,7 +2,7 @@ package io.quorumfence.record;
 
 import io.quorumfence.model.message.RefusalCode;
 
-/** What a change does to one version of the record. */
+/** The rules' verdict on a change of the cell record, which tells a host whether to propose it or to answer at once. */
 public sealed interface ChangeResult {
 
     /** The change is valid; {@code next} is the following version. */

@@ -3,13 +3,13 @@ package io.quorumfence.record;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.ShutdownProof;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.Phrases;
@@ -19,7 +19,10 @@ import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
 import java.util.Optional;
 
-/** When a claim may be opened, taken over, withdrawn and proven, as a function of the record alone (I4, I6, rule 8). */
+/**
+ * When a fence claim may be opened, taken over, withdrawn and proven, as a function of the record alone (I4, I6, rule
+ * 8).
+ */
 final class ClaimRules {
     private ClaimRules() {}
 
@@ -69,7 +72,7 @@ final class ClaimRules {
         if (done) {
             return new Already();
         }
-        if (wish.proof().rung() != Rung.POWER) {
+        if (wish.proof().rung() != FencingMethod.POWER) {
             return new Rejected(StartRefusal.PROOF_VOID, wish.proof().rung().code() + " proves nothing before a claim");
         }
         ChangeResult opened = open(claim, record);
@@ -86,11 +89,11 @@ final class ClaimRules {
     }
 
     /** Whoever is claimed may not claim, so two that suspect each other cannot both win; nobody claims himself. */
-    static boolean isUnfit(HostId claimer, Incarnation life, HostId suspect, CellRecord record) {
+    static boolean isUnfit(HostId claimer, Incarnation incarnation, HostId suspect, CellRecord record) {
         return claimer.equals(suspect)
-                || !record.isJoined(claimer, life)
+                || !record.isJoined(claimer, incarnation)
                 || record.gone().contains(claimer)
-                || record.standingClaimOn(claimer, life).isPresent();
+                || record.standingClaimOn(claimer, incarnation).isPresent();
     }
 
     static Rejected unfit(HostId claimer) {
@@ -122,8 +125,8 @@ final class ClaimRules {
         return new Applied(draft.next());
     }
 
-    static boolean isWorkedOnBy(Claim claim, HostId claimer, Incarnation life) {
-        return claim.claimer().equals(claimer) && claim.claimerIncarnation().equals(life);
+    static boolean isWorkedOnBy(Claim claim, HostId claimer, Incarnation incarnation) {
+        return claim.claimer().equals(claimer) && claim.claimerIncarnation().equals(incarnation);
     }
 
     static ChangeResult withdraw(RecordChange.Withdraw wish, CellRecord record) {
@@ -166,7 +169,7 @@ final class ClaimRules {
                     StartRefusal.PROOF_VOID,
                     proof.rung().code() + " alone does not prove " + Phrases.words(proof.level()));
         }
-        if (proof.rung() == Rung.TIME && wish.epoch() != record.epoch()) {
+        if (proof.rung() == FencingMethod.TIME && wish.epoch() != record.epoch()) {
             return new Rejected(
                     CellRefusal.EPOCH_MOVED,
                     "the silence was judged in epoch " + wish.epoch() + ", but epoch " + record.epoch()

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Keeps the record below its ceiling: what has ended and binds nobody any more is dropped, oldest first. */
+/** Drops old claims, permits and epochs that bind no host any more, so that the cell record fits in its block. */
 final class Compaction {
     /** Ended permits kept so that a late retry still finds its answer. */
     static final int ENDED_PERMITS = 32;
@@ -40,7 +40,10 @@ final class Compaction {
         return dropOldest(kept, others, CLOSED_CLAIMS);
     }
 
-    /** A proven claim is the gate's evidence until a later life of its host joined; other closed ones bind nobody. */
+    /**
+     * A proven claim is the gate's evidence until a later incarnation of its host joined; other closed ones bind
+     * nobody.
+     */
     private static boolean isSuperseded(Claim claim, Map<HostId, HostEntry> hosts) {
         HostEntry entry = hosts.get(claim.suspect());
         return !claim.isProven() || entry == null || entry.incarnation().isLaterThan(claim.incarnation());

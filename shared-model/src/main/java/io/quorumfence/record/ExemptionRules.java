@@ -2,11 +2,11 @@ package io.quorumfence.record;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.Exemption;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.StartRefusal;
@@ -17,11 +17,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a VM may be exempt from protection, and when it is protected again (decision 0042). Whoever opens a claim knows
- * every exemption that its proof may meet: none begins while a claim is open, and none ends while one stands.
+ * Decides when a VM may be exempt from protection, and when it is protected again (decision 0042). A claimer must know
+ * which VMs its proof leaves out. So no exemption begins while a fence claim is open, and none ends while a host that
+ * is being fenced may still spare the VM.
  */
 final class ExemptionRules {
-    /** So many ids fit into what the helper and the record have room for. */
+    /** The most exempt VMs. Their ids must fit into a request to qf-fence-helper, and into the record. */
     static final int MOST = 200;
 
     /** So many words of hosts, 12 bytes each, may stand at a time, or none of the VMs would ever have room for all. */
@@ -57,14 +58,16 @@ final class ExemptionRules {
         return new Applied(draft.next());
     }
 
-    /** A person who erred called a host dead whose own end is still to come: it must stop what it runs. */
+    /** Whether only an operator's confirmation proves the host. It may be alive, and must then still stop its VMs. */
     private static boolean isDoubtful(Claim claim, CellRecord record) {
-        return claim.proof().filter(proof -> proof.rung() == Rung.OPERATOR).isPresent()
-                && isNewestLife(claim, record)
+        return claim.proof()
+                        .filter(proof -> proof.rung() == FencingMethod.OPERATOR)
+                        .isPresent()
+                && isNewestIncarnation(claim, record)
                 && record.host(claim.suspect()).filter(HostEntry::gone).isEmpty();
     }
 
-    private static boolean isNewestLife(Claim claim, CellRecord record) {
+    private static boolean isNewestIncarnation(Claim claim, CellRecord record) {
         return record.isJoined(claim.suspect(), claim.incarnation());
     }
 

@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The hosts that were out of every count from one epoch on (rule 15). */
+/**
+ * The hosts that no majority counts during one <i>epoch</i>, which lasts until that set changes. The record keeps past
+ * sets, because a suspect that has missed a change still renews its lease by an older one (rule 15).
+ */
 public record GoneSet(long epoch, Set<HostId> gone) {
     public GoneSet {
         gone = Collections.unmodifiableSet(new TreeSet<>(gone));

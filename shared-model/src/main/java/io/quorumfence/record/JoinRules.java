@@ -2,6 +2,7 @@ package io.quorumfence.record;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -10,20 +11,21 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.record.ChangeResult.Already;
 import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
 
-/** When a life may enter the record, and what that says about the lives before it (rules 1, 3 and 11). */
+/**
+ * When an incarnation may enter the record, and what that says about the incarnations before it (rules 1, 3 and 11).
+ */
 final class JoinRules {
     private JoinRules() {}
 
     static ChangeResult join(RecordChange.Join wish, CellRecord record) {
         HostId host = wish.host();
-        Incarnation life = wish.life();
+        Incarnation incarnation = wish.life();
         if (!record.members().contains(host)) {
             return new Rejected(ApiRefusal.UNKNOWN_HOST, "host " + host + " is not a member of cell " + record.cell());
         }
@@ -31,13 +33,13 @@ final class JoinRules {
             return new Rejected(CellRefusal.HOST_REMOVED, "host " + host + " was removed from cell " + record.cell());
         }
         HostEntry before = record.hosts().get(host);
-        if (before != null && before.incarnation().equals(life) && !before.gone()) {
+        if (before != null && before.incarnation().equals(incarnation) && !before.gone()) {
             return new Already();
         }
-        if (before != null && !life.isLaterThan(before.incarnation())) {
+        if (before != null && !incarnation.isLaterThan(before.incarnation())) {
             return new Rejected(
                     CellRefusal.STALE_INCARNATION,
-                    "incarnation " + life.counter() + " of host " + host + " is not later than incarnation "
+                    "incarnation " + incarnation.counter() + " of host " + host + " is not later than incarnation "
                             + before.incarnation().counter());
         }
         CellRecord.Draft draft = record.draft();
@@ -46,7 +48,7 @@ final class JoinRules {
             endPermits(wish, record, draft);
             PowerRules.releaseIntents(wish, record, draft);
         }
-        draft.put(new HostEntry(host, life, false));
+        draft.put(new HostEntry(host, incarnation, false));
         return new Applied(draft.next());
     }
 
@@ -66,17 +68,19 @@ final class JoinRules {
     }
 
     /**
-     * A later life joins only after a new kernel boot, or after the latched one verified its VMs gone; either way no VM
-     * of the old life is left. A power intent stays open: joining does not stop a command that is on its way.
+     * A later incarnation joins only after a new kernel boot, or after the expired one verified its VMs gone; either
+     * way no VM of the old incarnation is left. A power intent stays open: joining does not stop a command that is on
+     * its way.
      */
     static void closeClaims(RecordChange.Join wish, Incarnation old, CellRecord record, CellRecord.Draft draft) {
-        Incarnation life = wish.life();
-        Proof proof = life.isRebornFrom(old)
+        Incarnation incarnation = wish.life();
+        Proof proof = incarnation.isRebornFrom(old)
                 ? new Proof(
-                        Rung.REBORN,
+                        FencingMethod.REBORN,
                         ProofLevel.HOST_GONE,
-                        wish.host() + " has rebooted and rejoined (boot " + life.bootId() + ")")
-                : new Proof(Rung.HOST_SAYS, ProofLevel.VMS_GONE, wish.host() + " stopped its VMs and rejoined");
+                        wish.host() + " has rebooted and rejoined (boot " + incarnation.bootId() + ")")
+                : new Proof(
+                        FencingMethod.HOST_SAYS, ProofLevel.VMS_GONE, wish.host() + " stopped its VMs and rejoined");
         record.claims().stream()
                 .filter(claim -> claim.stage() == ClaimStage.CLAIMED && claim.binds(wish.host(), old))
                 .forEach(claim -> draft.replace(claim.proven(proof)));
@@ -100,7 +104,7 @@ final class JoinRules {
                 && record.standingClaimOn(permit.destination(), permit.destinationIncarnation())
                         .filter(claim -> claim.isProven() && record.speaksOf(claim, permit.vm()))
                         .flatMap(Claim::proof)
-                        .filter(proof -> proof.rung() == Rung.SIBLING_SSH)
+                        .filter(proof -> proof.rung() == FencingMethod.SIBLING_SSH)
                         .isPresent();
     }
 }

@@ -3,6 +3,7 @@ package io.quorumfence.record;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -10,7 +11,6 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.record.ChangeResult.Already;
@@ -19,9 +19,9 @@ import io.quorumfence.record.ChangeResult.Rejected;
 import java.util.Optional;
 
 /**
- * Hosts that come to a running cell and leave it (rule 14, decision 0120). An epoch names one set of counted hosts for
- * ever: neither change touches the counts of an epoch that anybody may still count with. They change when a host joins,
- * and when one is out for good, by a new epoch each time (decision 0003).
+ * Decides when a host may be added to a running cell or removed from it (rule 14, decision 0120). Neither change alters
+ * the counted hosts of an existing epoch, because a host may still renew its lease by them. The count changes only with
+ * a new epoch, when the host joins or is out for good (decision 0003).
  */
 final class MemberRules {
     private MemberRules() {}
@@ -99,8 +99,8 @@ final class MemberRules {
     }
 
     /**
-     * On it, or by it: whoever works on one needs the other side's word. The power intent of a host that is off for
-     * good ends with it, and with nothing else: it would bar the other one for ever (rule 9).
+     * An open fence claim on this host or by it, which must end before the host may go. The power intent of a host that
+     * is off for good does not count: only the removal ends it, and it would bar its suspect for ever (rule 9).
      */
     private static Optional<Claim> openClaim(HostId host, CellRecord record, boolean isOff) {
         return record.claims().stream()
@@ -119,12 +119,13 @@ final class MemberRules {
     }
 
     /**
-     * A latched life acknowledges nobody any more, and no later one may join: that is all that a count asks of a host
-     * that is gone. A new kernel's word ends whatever the old one had, as a join would (rule 9).
+     * Takes a removed host out of the majorities at its own request. That is safe because its lease has expired for
+     * good, so it acknowledges no peer, and it may not join again. A request from a new kernel also ends the old
+     * kernel's power intents, as a join would (rule 9).
      */
     static ChangeResult leave(RecordChange.TakeLeave wish, CellRecord record) {
         HostId host = wish.host();
-        Incarnation life = wish.life();
+        Incarnation incarnation = wish.life();
         HostEntry entry = record.hosts().get(host);
         if (!record.retired().contains(host)) {
             return new Rejected(CellRefusal.STILL_MEMBER, "host " + host + " has not been removed from the cell");
@@ -132,12 +133,12 @@ final class MemberRules {
         if (entry == null || entry.gone()) {
             return new Already();
         }
-        boolean reborn = life.isRebornFrom(entry.incarnation());
-        if (!reborn && !life.equals(entry.incarnation())) {
+        boolean reborn = incarnation.isRebornFrom(entry.incarnation());
+        if (!reborn && !incarnation.equals(entry.incarnation())) {
             return new Rejected(CellRefusal.STALE_INCARNATION, "host " + host + " has rejoined since");
         }
         CellRecord.Draft draft = record.draft();
-        RecordChange.Join instead = new RecordChange.Join(host, life);
+        RecordChange.Join instead = new RecordChange.Join(host, incarnation);
         JoinRules.closeClaims(instead, entry.incarnation(), record, draft);
         if (reborn) {
             PowerRules.releaseIntents(instead, record, draft);
@@ -157,13 +158,13 @@ final class MemberRules {
         boolean underIntent = record.openClaimOn(host, entry.incarnation())
                 .filter(claim -> claim.stage() == ClaimStage.POWER_INTENT)
                 .isPresent();
-        end(host, underIntent ? life : entry.incarnation(), record, draft);
+        end(host, underIntent ? incarnation : entry.incarnation(), record, draft);
         return new Applied(draft.next());
     }
 
     /** Takes the host out of the counts: none of its VMs runs any more. {@link #withProofs} adds the proof. */
-    private static void end(HostId host, Incarnation life, CellRecord record, CellRecord.Draft draft) {
-        draft.put(new HostEntry(host, life, true));
+    private static void end(HostId host, Incarnation incarnation, CellRecord record, CellRecord.Draft draft) {
+        draft.put(new HostEntry(host, incarnation, true));
         for (Permit permit : record.permits()) {
             if (permit.isOpen() && permit.destination().equals(host)) {
                 draft.replace(permit.at(PermitStage.ENDED));
@@ -185,7 +186,8 @@ final class MemberRules {
                         new FenceToken(draft.takeNumber()),
                         host,
                         entry.incarnation(),
-                        new Proof(Rung.HOST_SAYS, ProofLevel.HOST_GONE, host + " left the cell without a VM")));
+                        new Proof(
+                                FencingMethod.HOST_SAYS, ProofLevel.HOST_GONE, host + " left the cell without a VM")));
                 return draft.next().withVersion(record.version()); // next() sees to the remaining hosts
             }
         }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Whether this host is configured with the members and storages of the newest record that it has seen (rule 14). */
+/** Keeps this host from voting while its members or storages conflict with the newest record it has seen (rule 14). */
 final class MembershipCheck {
     private final Seat seat;
     private @Nullable String obstacle;
@@ -23,14 +23,6 @@ final class MembershipCheck {
 
     MembershipCheck(Seat seat) {
         this.seat = seat;
-    }
-
-    MembershipCheck(MembershipCheck from) {
-        seat = from.seat;
-        obstacle = from.obstacle;
-        judgedVersion = from.judgedVersion;
-        added = from.added;
-        answered.addAll(from.answered);
     }
 
     Optional<String> obstacle() {

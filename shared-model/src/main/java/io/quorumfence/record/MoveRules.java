@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rule 13: a VM that migrates has an open permit for each of the two hosts, so nobody gets a third one, and whatever
- * asks for one host's end has to ask for the other's too (decision 0053). As a function of the record alone.
+ * Decides the changes of the cell record for a migration, from the record alone. A migrating VM has an open permit on
+ * each of the two hosts, so no third host gets one until the VM is known to be gone from both (rule 13, decision 0053).
  */
 final class MoveRules {
     private MoveRules() {}
@@ -73,7 +73,7 @@ final class MoveRules {
                 .toList();
     }
 
-    /** A source holds the VM alone, in a life that has joined and on which no claim stands. */
+    /** A source holds the VM alone, in an incarnation that has joined and on which no claim stands. */
     private static Optional<ChangeResult> notFrom(List<Permit> open, HostId from, HostId to, CellRecord record) {
         if (open.isEmpty()) {
             return Optional.of(new Rejected(StartRefusal.NO_SOURCE, "no host owns this VM"));
@@ -107,9 +107,9 @@ final class MoveRules {
     }
 
     /**
-     * One side is verified: what the proven life held of a VM that the proof speaks of, and that another host may have
-     * as well, ends here. The last one stays, for who asks for a start to find. A reservation ends in any case, and so
-     * does a permit that nobody has redeemed: no process has begun under it, and none will.
+     * Ends a proven incarnation's permits for VMs that the proof covers and that another host also owns. A VM's last
+     * permit stays, so that a request to start the VM finds it. Reservations and unredeemed permits always end, because
+     * no process has begun under them, and none will.
      */
     static void leave(Claim proven, CellRecord record, CellRecord.Draft draft) {
         for (Permit permit : List.copyOf(draft.permits())) {

@@ -3,7 +3,7 @@ package io.quorumfence.record;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** This host's own part in the instance for the version after the decided one: what its block says. */
+/** This host's Disk Paxos state for the next version of the cell record, which it writes to its ballot block. */
 final class OwnBallot {
     private final int index;
     private Ballot promised = Ballot.ZERO;
@@ -20,17 +20,6 @@ final class OwnBallot {
 
     OwnBallot(int index) {
         this.index = index;
-    }
-
-    OwnBallot(OwnBallot from) {
-        index = from.index;
-        promised = from.promised;
-        accepted = from.accepted;
-        candidate = from.candidate;
-        highestSeen = from.highestSeen;
-        prepared = from.prepared;
-        recovered = from.recovered;
-        highestFound = from.highestFound;
     }
 
     BallotBlock block(CellRecord decided) {
@@ -63,7 +52,7 @@ final class OwnBallot {
     /**
      * After a restart the own ballot is the highest own block on a majority of storages. One that is not there was
      * on no
-     * majority, so nothing was chosen by it; and it cannot land later, for its lane is shut until it has ended.
+     * majority, so nothing was chosen by it; and it cannot land later, for its worker is shut until it has ended.
      */
     void recover(CellRecord decided) {
         BallotBlock mine = highestFound;

@@ -7,21 +7,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What this life wrote to each storage and was told has landed. A storage that shows less has lost a write or come back
- * old, and with it every vote that was counted there: it does not count again (rules 5 and 19).
+ * What this incarnation wrote to each storage and was told has landed. A storage that shows less has lost a write or
+ * come back old, and with it every vote that was counted there: it does not count again (rules 5 and 19).
  */
 final class OwnWrites {
     private final Map<StorageId, BallotBlock> inFlight = new HashMap<>();
     private final Map<StorageId, BallotBlock> landed = new HashMap<>();
     private final Set<StorageId> dropped = new HashSet<>();
-
-    OwnWrites() {}
-
-    OwnWrites(OwnWrites from) {
-        inFlight.putAll(from.inFlight);
-        landed.putAll(from.landed);
-        dropped.addAll(from.dropped);
-    }
 
     void handed(StorageId storage, BallotBlock block) {
         inFlight.put(storage, block);

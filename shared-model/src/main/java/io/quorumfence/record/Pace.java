@@ -1,8 +1,8 @@
 package io.quorumfence.record;
 
 /**
- * When to go on, so that proposers part. Safety needs none of this. On slow storage the waits are counted in
- * rounds: a proposer that retries before the winner has finished would overtake it, and be overtaken in turn.
+ * Decides how long a proposer waits, so that competing hosts do not overtake each other's ballots for ever. Safety
+ * needs none of this. On slow storage the waits are counted in rounds, or a retry would come before the winner ends.
  */
 final class Pace {
     private static final long MILLI = 1_000_000L;
@@ -31,17 +31,6 @@ final class Pace {
 
     Pace(int index) {
         this.index = index;
-    }
-
-    Pace(Pace from) {
-        index = from.index;
-        retryAtNs = from.retryAtNs;
-        roundNs = from.roundNs;
-        lost = from.lost;
-        graceSpent = from.graceSpent;
-        lostForVersion = from.lostForVersion;
-        yieldedTo = from.yieldedTo;
-        yieldEndNs = from.yieldEndNs;
     }
 
     void roundTakes(long ns) {

@@ -2,11 +2,11 @@ package io.quorumfence.record;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.HostRefusal;
@@ -81,7 +81,7 @@ final class PermitRules {
                 wish.destination(),
                 destination.incarnation(),
                 PermitStage.GRANTED,
-                rung(wish.basis(), record),
+                method(wish.basis(), record),
                 token(wish.basis()),
                 wish.ttlMs()));
         return new Applied(draft.next());
@@ -158,18 +158,18 @@ final class PermitRules {
     /**
      * A proven claim covers all its host had. A host's word is as old as it is: it may have redeemed a permit since,
      * and
-     * what this life redeemed it ends itself. What an earlier life redeemed, this one's word does cover.
+     * what this incarnation redeemed it ends itself. What an earlier incarnation redeemed, this one's word does cover.
      */
     private static boolean covers(PermitBasis basis, Permit permit) {
         if (basis instanceof PermitBasis.HostSays says) {
-            boolean ofEarlierLife = says.life().isLaterThan(permit.destinationIncarnation());
-            boolean ofThisLife = says.life().equals(permit.destinationIncarnation());
-            return ofEarlierLife || (ofThisLife && permit.stage() == PermitStage.GRANTED);
+            boolean ofEarlierIncarnation = says.life().isLaterThan(permit.destinationIncarnation());
+            boolean ofThisIncarnation = says.life().equals(permit.destinationIncarnation());
+            return ofEarlierIncarnation || (ofThisIncarnation && permit.stage() == PermitStage.GRANTED);
         }
         return true;
     }
 
-    private static Rung rung(PermitBasis basis, CellRecord record) {
+    private static FencingMethod method(PermitBasis basis, CellRecord record) {
         if (basis instanceof PermitBasis.HostSays says) {
             return says.rung();
         }
@@ -218,7 +218,9 @@ final class PermitRules {
         return new Applied(draft.next());
     }
 
-    /** I2: the proof must hold when the permit is used. A claim's proof ends with a later life of the last host. */
+    /**
+     * I2: the proof must hold when the permit is used. A claim's proof ends with a later incarnation of the last host.
+     */
     private static boolean basisStillHolds(Permit permit, CellRecord record) {
         if (permit.claim().isEmpty()) {
             return true;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Every member's block on one storage, each of them verified; the picture exists only then. */
+/** All members' verified blocks on one storage. With one missing the storage does not count, as it may hide a vote. */
 record Picture(BallotBlock own, List<BallotBlock> all, CellRecord newest) {
     Picture {
         all = List.copyOf(all);

@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * One question put to every lane, and the answers. A new question gets a new generation: older
- * answers do not count.
- */
+/** Collects the storages' answers in one phase of Disk Paxos. Answers to an earlier <i>generation</i> do not count. */
 final class Poll {
     /** The generation of a write whose answer nobody waits for. */
     static final long NOBODY_ASKS = 0;
@@ -20,16 +17,6 @@ final class Poll {
     private final Set<StorageId> failed = new HashSet<>();
     private final Set<StorageId> answered = new HashSet<>();
     private final List<BallotBlock> seen = new ArrayList<>();
-
-    Poll() {}
-
-    Poll(Poll from) {
-        generation = from.generation;
-        asked.addAll(from.asked);
-        failed.addAll(from.failed);
-        answered.addAll(from.answered);
-        seen.addAll(from.seen);
-    }
 
     long generation() {
         return generation;

@@ -14,8 +14,8 @@ import io.quorumfence.record.ChangeResult.Rejected;
 import java.util.Optional;
 
 /**
- * When a power intent may be opened, and who may end it (rules 8 and 9). A power command reaches whatever life the
- * suspect has by then, so as long as one may be under way the claim stays its holder's, and the suspect barred.
+ * When a power intent may be opened, and who may end it (rules 8 and 9). A power command reaches whatever incarnation
+ * the suspect has by then, so as long as one may be under way the claim stays its holder's, and the suspect barred.
  */
 final class PowerRules {
     private PowerRules() {}
@@ -106,15 +106,15 @@ final class PowerRules {
     /** Whether the holder is proven to begin no more commands: its kernel is gone, or its incarnation has ended. */
     static boolean isHolderGone(Claim claim, CellRecord record) {
         HostId holder = claim.claimer();
-        Incarnation life = claim.claimerIncarnation();
+        Incarnation incarnation = claim.claimerIncarnation();
         HostEntry entry = record.hosts().get(holder);
         if (entry == null) {
             return false;
         }
-        boolean sameKernel = entry.incarnation().bootId().equals(life.bootId());
+        boolean sameKernel = entry.incarnation().bootId().equals(incarnation.bootId());
         return sameKernel
-                ? entry.gone() || EndedLives.isEnded(record, holder)
-                : entry.incarnation().isLaterThan(life);
+                ? entry.gone() || EndedIncarnations.isEnded(record, holder)
+                : entry.incarnation().isLaterThan(incarnation);
     }
 
     /** A new kernel of the holder joined, and joins only after the flight time of its earlier one's commands (H15b). */

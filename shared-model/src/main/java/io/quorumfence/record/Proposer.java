@@ -48,22 +48,6 @@ final class Proposer {
         pace = new Pace(seat.index());
     }
 
-    Proposer(Proposer from) {
-        seat = from.seat;
-        room = from.room;
-        mayWriteFirst = from.mayWriteFirst;
-        requests = new Requests(from.requests);
-        own = new OwnBallot(from.own);
-        poll = new Poll(from.poll);
-        pace = new Pace(from.pace);
-        mode = from.mode;
-        known = from.known;
-        proposal = from.proposal;
-        heardOf = from.heardOf;
-        owedToPass = from.owedToPass;
-        undisturbed = from.undisturbed;
-    }
-
     Optional<CellRecord> known() {
         return known;
     }

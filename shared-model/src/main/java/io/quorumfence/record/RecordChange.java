@@ -13,15 +13,18 @@ import java.util.Set;
 /**
  * One decision to be written. Validity is a function of the record it is applied to, so every reader agrees; every
  * change is idempotent, so a proposer whose value was decided by somebody else finds it {@link ChangeResult.Already}
- * true. Only a claim that was closed meanwhile is opened again.
- * The rules are in {@link JoinRules}, {@link ClaimRules}, {@link PowerRules},
- * {@link PermitRules}, {@link VmClaimRules}, {@link MoveRules}, {@link ExemptionRules} and {@link MemberRules}.
+ * true. Only a fence claim that was closed meanwhile is opened again. The rules are in {@link JoinRules},
+ * {@link ClaimRules}, {@link PowerRules}, {@link PermitRules}, {@link VmClaimRules}, {@link MoveRules},
+ * {@link ExemptionRules} and {@link MemberRules}.
  */
 public sealed interface RecordChange {
 
     ChangeResult applyTo(CellRecord record);
 
-    /** A new life of a host enters the record. A new kernel boot id is also the proof that the old life is gone. */
+    /**
+     * A new incarnation of a host enters the record. A new kernel boot id is also the proof that the old incarnation is
+     * gone.
+     */
     record Join(HostId host, Incarnation life) implements RecordChange {
         @Override
         public ChangeResult applyTo(CellRecord record) {
@@ -30,7 +33,7 @@ public sealed interface RecordChange {
     }
 
     /**
-     * (S, i) is claimed.
+     * Opens a fence claim on one incarnation of a suspect.
      *
      * @param aged tokens older than the storm window on the claimer's own clock; unknown ages are not in it (rule 15)
      * @param stormLimit claims allowed within the window
@@ -83,8 +86,9 @@ public sealed interface RecordChange {
     }
 
     /**
-     * The claimer is about to switch the suspect's power. From here on only the same life may go on with the claim:
-     * the command cannot be bound to a life of the suspect, so nobody else may believe that none is under way (rule 8).
+     * The claimer is about to switch the suspect's power. From here on only the same incarnation may go on with the
+     * claim: the command cannot be bound to an incarnation of the suspect, so nobody else may believe that none is
+     * under way (rule 8).
      */
     record IntendPower(FenceToken token, HostId claimer, Incarnation claimerLife) implements RecordChange {
         @Override
@@ -200,7 +204,7 @@ public sealed interface RecordChange {
     }
 
     /**
-     * The host joins no more and gets no VM. It leaves the counts once its life is over for good.
+     * The host joins no more and gets no VM. It leaves the counts once its incarnation is over for good.
      *
      * @param off an operator says that it is switched off
      */
@@ -211,7 +215,9 @@ public sealed interface RecordChange {
         }
     }
 
-    /** A host that is taken out says that it is: this life has latched and has no VM, or it is a later kernel's. */
+    /**
+     * A removed host confirms that it has left: its lease has expired for good and it has no VM, or it has rebooted.
+     */
     record TakeLeave(HostId host, Incarnation life) implements RecordChange {
         @Override
         public ChangeResult applyTo(CellRecord record) {
@@ -219,7 +225,7 @@ public sealed interface RecordChange {
         }
     }
 
-    /** A host that is shut down says that this life has ended: it has latched, and has no VM (decision 0202). */
+    /** A host that shuts down says that its lease has expired for good, and that it has no VM (decision 0202). */
     record SayEnded(HostId host, Incarnation life, Optional<Long> cellOrder) implements RecordChange {
 
         @Override
@@ -261,7 +267,7 @@ public sealed interface RecordChange {
     }
 
     /**
-     * This life treats the VM as protected, and keeps that where its next agent finds it.
+     * This incarnation treats the VM as protected, and keeps that where its next agent finds it.
      *
      * @param turn of the entry it speaks of
      */

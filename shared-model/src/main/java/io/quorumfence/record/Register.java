@@ -19,10 +19,10 @@ import java.util.Set;
  * member's block on it can be verified and the own one is no older than it was written.
  *
  * <p>The caller keeps the I/O rules: one operation in flight per storage, over restarts too, never overtaken; every
- * {@link #want} goes to the lane at once and is answered by {@link #laneRead} or {@link #laneFailed} before the lane is
- * asked again.
+ * {@link #want} goes to the worker at once and is answered by {@link #workerRead} or {@link #workerFailed} before the
+ * worker is asked again.
  *
- * <p>Not thread-safe; a plain value with {@link #copy()}. Time comes in as {@code nowNs}. Never blocks, never acts.
+ * <p>Not thread-safe. Time comes in as {@code nowNs}. Never blocks, never acts.
  */
 public final class Register {
     private static final long MISFIT_PAUSE_NS = 1_000_000_000L;
@@ -37,7 +37,7 @@ public final class Register {
     private long misfitAskedNs = Long.MIN_VALUE / 2;
 
     /**
-     * @param hosts whose blocks the lanes read, in the order of the member list; the record's members come first
+     * @param hosts whose blocks the workers read, in the order of the member list; the record's members come first
      * @param storages the quorum storages this host is configured with; the record must name the same
      * @param room what a block holds, as far as it is known; a change that does not fit is refused as
      *     {@code record-full}
@@ -47,20 +47,6 @@ public final class Register {
         membership = new MembershipCheck(seat);
         proposer = new Proposer(seat, room);
         writes = new OwnWrites();
-    }
-
-    private Register(Register from) {
-        seat = from.seat;
-        proposer = new Proposer(from.proposer);
-        writes = new OwnWrites(from.writes);
-        toTell.addAll(from.toTell);
-        membership = new MembershipCheck(from.membership);
-        misfitAskedNs = from.misfitAskedNs;
-    }
-
-    /** An independent copy with the same content. */
-    public Register copy() {
-        return new Register(this);
     }
 
     /**
@@ -116,7 +102,9 @@ public final class Register {
         proposer.heardOf(version);
     }
 
-    /** Storages that showed an own block older than it was written: they never count again in this life (rule 5). */
+    /**
+     * Storages that showed an own block older than it was written: they never count again in this incarnation (rule 5).
+     */
     public Set<StorageId> dropped() {
         return writes.dropped();
     }
@@ -171,7 +159,7 @@ public final class Register {
         return proposer.requests.takeOutcomes();
     }
 
-    /** What an idle lane shall do for the register; the caller hands it to the lane at once. */
+    /** What an idle worker shall do for the register; the caller hands it to the worker at once. */
     public Optional<RegisterWant> want(StorageId storage) {
         if (!seat.storages().contains(storage) || writes.isDropped(storage)) {
             return Optional.empty();
@@ -193,17 +181,17 @@ public final class Register {
         return new RegisterWant.Round(generation, block);
     }
 
-    /** A lane's operation for the register failed or its lane shut; it is asked again on the next tick. */
-    public void laneFailed(StorageId storage, long ofGeneration) {
+    /** A worker's operation for the register failed or its worker shut; it is asked again on the next tick. */
+    public void workerFailed(StorageId storage, long ofGeneration) {
         writes.failed(storage);
         proposer.poll.failed(storage, ofGeneration);
     }
 
     /**
-     * What a lane read, after it wrote the own block if it was asked to. A storage on which any member's block is
+     * What a worker read, after it wrote the own block if it was asked to. A storage on which any member's block is
      * unreadable, empty or missing does not count: unknown is never empty, and storage-init writes every block.
      */
-    public void laneRead(StorageId storage, long ofGeneration, Map<HostId, Slot<BallotBlock>> blocks, long nowNs) {
+    public void workerRead(StorageId storage, long ofGeneration, Map<HostId, Slot<BallotBlock>> blocks, long nowNs) {
         writes.acknowledged(storage);
         follow(storage, blocks, nowNs);
         Optional<Picture> picture = verified(storage, blocks);

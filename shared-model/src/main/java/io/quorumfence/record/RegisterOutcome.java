@@ -1,6 +1,6 @@
 package io.quorumfence.record;
 
-/** How a request to the register ended. */
+/** How a read or change of the cell record ended. Fencing and permits wait for it, to act only on what is decided. */
 public sealed interface RegisterOutcome {
     long request();
 

@@ -1,7 +1,7 @@
 package io.quorumfence.record;
 
 /**
- * What the register wants from one idle lane.
+ * The read or write that {@link Register} needs next from an idle storage worker, to read or decide the cell record.
  *
  * @param generation handed back with the result, so that an answer to an older phase does not count for this one
  */

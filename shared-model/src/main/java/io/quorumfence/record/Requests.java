@@ -43,15 +43,6 @@ final class Requests {
         }
     }
 
-    Requests() {}
-
-    Requests(Requests from) {
-        waiting.putAll(from.waiting);
-        outcomes.addAll(from.outcomes);
-        firstVersion = from.firstVersion;
-        joins = from.joins;
-    }
-
     void change(long request, RecordChange change) {
         waiting.put(request, new Waiting(Optional.of(change), NOT_YET_ASKED));
     }

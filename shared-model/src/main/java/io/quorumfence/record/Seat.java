@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which register this is, by the host's own configuration.
+ * The members and storages that this host is configured with. It votes only on a cell record that agrees with them,
+ * because hosts with different lists could decide different records.
  *
- * @param hosts whose blocks the lanes read, by their place; it may list hosts that the cell has yet to take in
+ * @param hosts whose blocks the workers read, by their place; it may list hosts that the cell has yet to take in
  */
 record Seat(HostId self, List<HostId> hosts, Set<StorageId> storages) {
     Seat {

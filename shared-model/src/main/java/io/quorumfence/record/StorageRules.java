@@ -8,7 +8,13 @@ import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
 import java.util.Optional;
 
-/** The two versions by which a cell changes its storages: the old ones close, the new ones open (rule 22). */
+/**
+ * Changes a cell's quorum storages in two versions of the cell record (rule 22). The first closes the old storages and
+ * names the new ones. The second opens the new ones.
+ *
+ * <p>A majority of the old storages need not overlap a majority of the new ones, so the two sets must never decide
+ * different records. They cannot, because a closed record has only one successor, which every host computes alike.
+ */
 final class StorageRules {
     private StorageRules() {}
 

@@ -2,10 +2,10 @@ package io.quorumfence.record;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
-import io.quorumfence.model.Rung;
+import io.quorumfence.model.FencingMethod;
 import java.util.Map;
 
-/** Which claims count against the limit of a window (rule 15). */
+/** Counts the recently fenced hosts for the storm guard, which keeps one fault from fencing many hosts (I6). */
 final class StormGuard {
     private StormGuard() {}
 
@@ -13,13 +13,14 @@ final class StormGuard {
     static boolean counts(Claim claim) {
         return claim.stage() != ClaimStage.WITHDRAWN
                 && claim.proof()
-                        .filter(proof -> proof.rung() == Rung.REBORN || proof.rung() == Rung.HOST_SAYS)
+                        .filter(proof ->
+                                proof.rung() == FencingMethod.REBORN || proof.rung() == FencingMethod.HOST_SAYS)
                         .isEmpty();
     }
 
     /**
      * Claims within the window; one whose age the claimer does not know counts as new. The limit is one of hosts: an
-     * attempt that was abandoned on the very life that is claimed again is not another one.
+     * attempt that was abandoned on the very incarnation that is claimed again is not another one.
      */
     static long within(CellRecord record, RecordChange.OpenClaim wish) {
         return record.claims().stream()

@@ -1,11 +1,11 @@
 package io.quorumfence.record;
 
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.HostRefusal;
@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a host may take a VM for itself, as a function of the record alone. The claim is a permit that is redeemed in
- * the version that grants it, so whatever is true of redeemed permits is true of it: nobody else gets one for the VM
- * meanwhile, a proof on the host covers it, and it ends when the VM is verified gone or with its host (rule 11).
+ * Decides from the cell record alone whether a host may take a VM claim, which makes it the VM's owner. A VM claim is a
+ * permit that is redeemed in the version that grants it. So no other host gets a permit for the VM meanwhile, a proof
+ * on the host covers it, and it ends only when the VM is verified gone or with its host (rule 11).
  */
 final class VmClaimRules {
     private VmClaimRules() {}
@@ -76,21 +76,30 @@ final class VmClaimRules {
                         : new Rejected(StartRefusal.PERMIT_ENDED, "this VM ownership has ended"));
     }
 
-    /** Why this life may take no VM, whichever. */
-    static Optional<ChangeResult> unfit(HostId host, Incarnation life, CellRecord record) {
+    /** Why this incarnation may take no VM, whichever. */
+    static Optional<ChangeResult> unfit(HostId host, Incarnation incarnation, CellRecord record) {
         HostEntry entry = record.hosts().get(host);
-        if (entry == null || entry.gone() || !entry.incarnation().equals(life)) {
+        if (entry == null || entry.gone() || !entry.incarnation().equals(incarnation)) {
             return Optional.of(new Rejected(
                     CellRefusal.STALE_INCARNATION, "host " + host + " has not joined in this incarnation"));
         }
-        return record.standingClaimOn(host, life).isPresent() || record.isBarred(host)
+        return record.standingClaimOn(host, incarnation).isPresent() || record.isBarred(host)
                 ? Optional.of(new Rejected(HostRefusal.BOOT_BARRIER, "a fence claim on host " + host + " is open"))
                 : Optional.empty();
     }
 
-    static Permit claim(long number, String name, VmId vm, HostId from, HostId host, Incarnation life) {
+    static Permit claim(long number, String name, VmId vm, HostId from, HostId host, Incarnation incarnation) {
         return new Permit(
-                number, name, vm, from, host, life, PermitStage.REDEEMED, Rung.HOST_SAYS, Optional.empty(), 0);
+                number,
+                name,
+                vm,
+                from,
+                host,
+                incarnation,
+                PermitStage.REDEEMED,
+                FencingMethod.HOST_SAYS,
+                Optional.empty(),
+                0);
     }
 
     /**

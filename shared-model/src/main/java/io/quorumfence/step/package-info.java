@@ -1,4 +1,4 @@
-/** The shape of a pure core. */
+/** The result of a step of the agent's core. */
 @NullMarked
 package io.quorumfence.step;
 

@@ -7,7 +7,7 @@ import io.quorumfence.record.CellRecord;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** A ballot block: the decided record whole, the candidate by what differs from it. */
+/** Encodes a host's vote on the cell record for a storage. To save room, its candidate is stored as a difference. */
 final class BallotCodec implements PayloadCodec<BallotBlock> {
 
     @Override

@@ -4,7 +4,7 @@ import io.quorumfence.record.Ballot;
 import io.quorumfence.record.BallotBlock;
 import java.util.Optional;
 
-/** Chooses the checkpoint that a ballot block is written against. Confined to one thread. */
+/** Chooses the checkpoint that a ballot block is a patch of, so that a large cell record fits. One thread only. */
 final class BallotPacker {
     private final StorageBlocks blocks;
     private final Checkpoints checkpoints;

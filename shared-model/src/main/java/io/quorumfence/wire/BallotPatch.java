@@ -5,7 +5,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The payload of a format 2 ballot block: the format 1 payload as a patch of a checkpoint.
+ * The payload of a format 2 ballot block: the format 1 payload as a patch of a checkpoint, so that a cell record can be
+ * larger than a block.
  *
  * @param version of the decided record, so that a reader can pass over an outdated block without its checkpoint
  */

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * Reads and packs the ballot blocks of one storage in either format, fetching the checkpoints that they need.
  *
  * <p>A copy of a block and the checkpoint slot of the same number are written in turn and fail together: a copy whose
- * checkpoint is nowhere counts as torn, and its sibling speaks. Confined to one thread.
+ * checkpoint is nowhere counts as torn, and the block's other copy is used. Confined to one thread.
  */
 public final class Ballots {
     private final StorageBlocks blocks;
@@ -37,7 +37,7 @@ public final class Ballots {
     }
 
     /**
-     * A copy that can be read without its sibling's slot.
+     * A copy that can be read without the other copy's checkpoint slot.
      *
      * @param checkpoint what it needs and its slot holds; empty when it needs none
      */

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A beat; its VM list is cut to what its block holds and then says that it is not complete (rule 13). The obeyed claim
- * stands at the end, and only where there is one: every other beat is as it always was, and an older version, which
- * takes a payload as a whole or not at all, does not know such a host's beat.
+ * Encodes a beat for a storage. A VM list that does not fit is cut and flagged as incomplete, so that readers assume
+ * any VM (rule 13). The obeyed fence claim stands at the end, and only if there is one: all other beats thus stay
+ * readable for an older version, which takes a payload as a whole or not at all.
  */
 final class BeatCodec implements PayloadCodec<BeatCodec.Marked> {
     /** In format 1. */
@@ -32,7 +32,7 @@ final class BeatCodec implements PayloadCodec<BeatCodec.Marked> {
     private final int most;
     private final int payloadRoom;
 
-    /** A beat with the marks at the end of its VM list. */
+    /** A beat with the unconfirmed catalog changes that travel at the end of its VM list. */
     record Marked(Beat beat, BeatMarks marks) {}
 
     BeatCodec(int most, int blockBytes) {

@@ -10,8 +10,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Judges every copy of every block of a storage for itself, where an agent is content when one of two speaks. Names
- * what it finds by entry, copy and place. Confined to one thread.
+ * Checks both copies of every block of a storage, to show operators damage that an agent passes over while one copy is
+ * valid. Names what it finds by entry, copy and place. Confined to one thread.
  */
 public final class BlockAudit {
     private final BlockFrame frame;

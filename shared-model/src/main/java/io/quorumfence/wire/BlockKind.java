@@ -1,6 +1,6 @@
 package io.quorumfence.wire;
 
-/** What a block holds. */
+/** What a block of a quorum storage holds. Readers check it, so that no block is decoded as one of another kind. */
 enum BlockKind {
     HEADER(1),
     BEAT(2),

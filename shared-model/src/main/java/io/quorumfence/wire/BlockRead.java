@@ -2,7 +2,7 @@ package io.quorumfence.wire;
 
 import java.nio.ByteBuffer;
 
-/** One copy of a block as it was read. */
+/** One copy of a storage's block after its checks, so that readers use no torn or foreign bytes as a beat or vote. */
 sealed interface BlockRead {
 
     /**

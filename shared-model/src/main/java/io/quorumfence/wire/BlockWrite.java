@@ -1,7 +1,8 @@
 package io.quorumfence.wire;
 
 /**
- * Sealed bytes and where they go. The array is handed over, not copied: the receiver must not change it.
+ * A block that is ready for a storage worker or a setup command to write to a quorum storage, and its place. The array
+ * is handed over, not copied: the receiver must not change it.
  *
  * @param stamp what a reader will find there once the write has landed
  */

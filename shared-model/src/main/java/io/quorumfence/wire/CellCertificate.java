@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who a member of a cell is to the others over TLS: its certificate, and the authority that issued it. Once either has
- * ended nobody answers it.
+ * A member's TLS certificate and the authority that issued it, for the checks that warn before either expires. After
+ * that, no other member accepts its calls.
  */
 public record CellCertificate(X509Certificate own, X509Certificate authority) {
     /** So long before the end people are told. */

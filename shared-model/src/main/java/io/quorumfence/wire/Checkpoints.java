@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The checkpoints of one storage that were used last, and the way to the others. Confined to one thread. */
+/** Caches the checkpoints that one storage's ballot blocks are patches of, to spare reads. Confined to one thread. */
 final class Checkpoints {
     /** Hosts converge on one checkpoint; the others serve while it is being replaced. */
     private static final int KEPT = 4;

@@ -2,12 +2,12 @@ package io.quorumfence.wire;
 
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.MailStage;
 import io.quorumfence.model.Opinion;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.WatchdogKind;
 import java.util.List;
@@ -24,8 +24,14 @@ final class Codes<E extends Enum<E>> {
     static final Codes<PermitStage> PERMIT_STAGE =
             new Codes<>(PermitStage.GRANTED, PermitStage.REDEEMED, PermitStage.ENDED);
     static final Codes<ProofLevel> PROOF_LEVEL = new Codes<>(ProofLevel.VMS_GONE, ProofLevel.HOST_GONE);
-    static final Codes<Rung> RUNG =
-            new Codes<>(Rung.HOST_SAYS, Rung.REBORN, Rung.SIBLING_SSH, Rung.POWER, Rung.PILL, Rung.TIME, Rung.OPERATOR);
+    static final Codes<FencingMethod> METHOD = new Codes<>(
+            FencingMethod.HOST_SAYS,
+            FencingMethod.REBORN,
+            FencingMethod.SIBLING_SSH,
+            FencingMethod.POWER,
+            FencingMethod.PILL,
+            FencingMethod.TIME,
+            FencingMethod.OPERATOR);
     static final Codes<SelfFenceAction> ACTION = new Codes<>(
             SelfFenceAction.STOP_VMS,
             SelfFenceAction.REBOOT,

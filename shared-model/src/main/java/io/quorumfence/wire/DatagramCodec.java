@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The datagrams of the network plane; always shorter than {@link #MAX_BYTES}. Confined to one thread.
+ * Encodes the datagrams between hosts, which are always shorter than {@link #MAX_BYTES}. Confined to one thread.
  *
  * <pre>
  * 0 u32 magic "QFDG"  4 u16 format  6 u8 kind  7 u8 flags  8 u64 cell  16 u32 key id  20 payload  .. 16 bytes MAC

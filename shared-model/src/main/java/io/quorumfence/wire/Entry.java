@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Both copies of one entry as they were read.
+ * Both copies of one entry of a quorum storage as they were read. There are two, so that a torn write leaves the
+ * previous beat, mail or vote readable.
  *
  * @param slot what they say together: the valid copy with the highest write sequence
  * @param copies which write lies in each place; empty for a copy that is not valid

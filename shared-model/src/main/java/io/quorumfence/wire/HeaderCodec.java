@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes and reads the header of a storage. Confined to one thread. */
+/** Writes and reads the header by which an agent recognizes a quorum storage as its own. Confined to one thread. */
 public final class HeaderCodec {
     private final BlockFrame frame;
 

@@ -1,6 +1,6 @@
 package io.quorumfence.wire;
 
-/** What the place of a header shows. */
+/** What stands where a quorum storage's header belongs, which decides whether it may be used or formatted. */
 public sealed interface HeaderRead {
 
     record Found(StorageHeader header) implements HeaderRead {}

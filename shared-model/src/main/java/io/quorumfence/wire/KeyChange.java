@@ -7,7 +7,8 @@ import java.util.Set;
 
 /**
  * Finds the copies on one storage that were written with another MAC key than the one that is written with now, and
- * seals again those that have no writer. Confined to one thread.
+ * seals again those that have no writer, so that an operator can retire the old key without making blocks unreadable.
+ * Confined to one thread.
  */
 public final class KeyChange {
     private final BlockFrame frame;

@@ -4,7 +4,7 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
 
-/** What a claimer wrote for a suspect. */
+/** Encodes the fence claim that a claimer writes to a suspect's mailbox on a storage. */
 final class MailCodec implements PayloadCodec<MailEntry> {
 
     @Override

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A host's {@link BeatMarks} as extra elements at the end of its beat's VM list. Released agents reject a beat with
- * unknown bytes, but accept any list of UUIDs. The nil UUID twice begins the tail: no list of VMs has a duplicate.
+ * Encodes a host's unconfirmed catalog changes ({@link BeatMarks}) as extra elements at the end of its beat's VM list.
+ * Released agents reject a beat with unknown bytes, but accept any list of UUIDs. The nil UUID twice begins the tail:
+ * no list of VMs has a duplicate.
  */
 final class MarkTail {
     static final int MARKS_MAX = 16;

@@ -6,8 +6,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Describes bytes as pieces of other bytes, the base. A patch is a sequence of steps; each appends some new bytes and
- * then a piece of the base. An object indexes one base. Immutable; any thread.
+ * Describes bytes as pieces of other bytes, the base, so that a large cell record fits into a ballot block. A patch is
+ * a sequence of steps; each appends some new bytes and then a piece of the base. An object indexes one base. Immutable;
+ * any thread.
  */
 final class Patch {
     /** The index holds the base in pieces of this length, so a common run of twice that is always found. */

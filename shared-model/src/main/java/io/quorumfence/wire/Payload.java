@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** The primitives that payloads are made of. Numbers are LEB128 (unsigned, at most ten bytes), the rest is fixed. */
+/** Writes and reads the fields of storage blocks and datagrams. Numbers are unsigned LEB128, the rest is fixed. */
 final class Payload {
     private static final int VARINT_MAX = 10;
 

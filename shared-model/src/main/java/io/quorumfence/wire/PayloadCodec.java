@@ -1,6 +1,6 @@
 package io.quorumfence.wire;
 
-/** The bytes of one value; stateless. */
+/** Encodes one kind of value, such as a beat, so that {@link StorageBlocks} can store all kinds alike. Stateless. */
 interface PayloadCodec<T> {
     void write(Payload.Writer to, T value);
 

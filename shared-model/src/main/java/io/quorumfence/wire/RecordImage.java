@@ -9,8 +9,9 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * The record an agent last applied, as one line for tmpfs: a restarted agent of the same kernel boot counts with it
- * until it has read the storages (rule 16). Guards against damage, not against forgery: only root writes there. Pure.
+ * Encodes a cell record as one line, for tmpfs and for peers. A restarted agent of the same boot uses its stored one
+ * until it has read the storages, so it can acknowledge peers without them (rule 16). The checksum guards against
+ * damage, not against forgery: only root writes to that tmpfs. Pure.
  */
 public final class RecordImage {
     private static final int FORMAT = 1;

@@ -5,13 +5,13 @@ import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.Exemption;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
@@ -130,12 +130,12 @@ final class RecordReader {
     private Claim claim() {
         FenceToken token = new FenceToken(from.number());
         HostId suspect = host();
-        Incarnation life = incarnation();
+        Incarnation incarnation = incarnation();
         HostId claimer = host();
-        Incarnation claimerLife = incarnation();
+        Incarnation claimerIncarnation = incarnation();
         ClaimStage stage = Codes.CLAIM_STAGE.read(from);
         Optional<Proof> proof = from.flag() ? Optional.of(proof()) : Optional.empty();
-        return new Claim(token, suspect, life, claimer, claimerLife, stage, proof);
+        return new Claim(token, suspect, incarnation, claimer, claimerIncarnation, stage, proof);
     }
 
     private Exemption exemption() {
@@ -154,7 +154,7 @@ final class RecordReader {
     }
 
     private Proof proof() {
-        return new Proof(Codes.RUNG.read(from), Codes.PROOF_LEVEL.read(from), from.text());
+        return new Proof(Codes.METHOD.read(from), Codes.PROOF_LEVEL.read(from), from.text());
     }
 
     private Permit permit() {
@@ -163,10 +163,10 @@ final class RecordReader {
         VmId vm = new VmId(from.uuid());
         HostId lastHost = host();
         HostId destination = host();
-        Incarnation life = incarnation();
+        Incarnation incarnation = incarnation();
         PermitStage stage = Codes.PERMIT_STAGE.read(from);
-        Rung rung = Codes.RUNG.read(from);
+        FencingMethod method = Codes.METHOD.read(from);
         Optional<FenceToken> claim = from.flag() ? Optional.of(new FenceToken(from.number())) : Optional.empty();
-        return new Permit(id, requestId, vm, lastHost, destination, life, stage, rung, claim, from.number());
+        return new Permit(id, requestId, vm, lastHost, destination, incarnation, stage, method, claim, from.number());
     }
 }

@@ -129,9 +129,9 @@ final class RecordWriter {
         to.text(storage.value());
     }
 
-    private void incarnation(Incarnation life) {
-        to.number(life.counter());
-        boot(life.bootId());
+    private void incarnation(Incarnation incarnation) {
+        to.number(incarnation.counter());
+        boot(incarnation.bootId());
     }
 
     private void goneSet(GoneSet set) {
@@ -154,7 +154,7 @@ final class RecordWriter {
         Codes.CLAIM_STAGE.write(to, claim.stage());
         to.flag(claim.proof().isPresent());
         claim.proof().ifPresent(proof -> {
-            Codes.RUNG.write(to, proof.rung());
+            Codes.METHOD.write(to, proof.rung());
             Codes.PROOF_LEVEL.write(to, proof.level());
             to.text(proof.evidence());
         });
@@ -168,7 +168,7 @@ final class RecordWriter {
         host(permit.destination());
         incarnation(permit.destinationIncarnation());
         Codes.PERMIT_STAGE.write(to, permit.stage());
-        Codes.RUNG.write(to, permit.rung());
+        Codes.METHOD.write(to, permit.rung());
         to.flag(permit.claim().isPresent());
         permit.claim().ifPresent(token -> to.number(token.value()));
         to.number(permit.ttlMs());

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
 
-/** Computes and compares MACs, with one instance for each key. Confined to one thread. */
+/** Computes and checks the MACs that expose forged or damaged blocks and datagrams. Confined to one thread. */
 final class Seals {
     private final int writing;
     private final Map<Integer, Mac> macs;

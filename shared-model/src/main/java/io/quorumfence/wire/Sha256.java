@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256 digests. Any thread. */
+/** SHA-256 digests, by which both programs name contents and notice changed or damaged ones. Any thread. */
 public final class Sha256 {
     private Sha256() {}
 

@@ -4,16 +4,16 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.LeaseHandover;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.Promise;
-import io.quorumfence.model.StandInBrief;
 import io.quorumfence.quorum.Quorum;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Writes a brief for {@code stand_in_brief.c}. The bytes contain the cell's MAC keys. */
+/** Encodes what the stand-in needs to renew the lease, for {@code stand_in_brief.c}. It contains the MAC keys. */
 public final class StandInCodec {
     private static final int PLANES_MAX = 8;
 
@@ -39,49 +39,49 @@ public final class StandInCodec {
                 .toList();
     }
 
-    public byte[] encode(StandInBrief brief) {
+    public byte[] encode(LeaseHandover handover) {
         Payload.Writer to = new Payload.Writer();
-        to.number(brief.life().counter());
-        to.number(brief.membership());
-        to.number(brief.leaseNs());
-        to.number(brief.actNs());
+        to.number(handover.life().counter());
+        to.number(handover.membership());
+        to.number(handover.leaseNs());
+        to.number(handover.actNs());
         to.number(config.deadlines().beat().toNanos());
-        to.number(brief.patienceNs());
-        int counted = (int) brief.members().stream().filter(brief::counts).count();
+        to.number(handover.patienceNs());
+        int counted = (int) handover.members().stream().filter(handover::counts).count();
         to.number(Quorum.majority(counted) - 1L);
-        to.flag(brief.acknowledges());
-        writeRequest(to, brief);
+        to.flag(handover.acknowledges());
+        writeRequest(to, handover);
         writeCell(to);
         List<Member> peers = peers();
         to.number(peers.size());
         for (Member peer : peers) {
             writeHost(to, peer);
-            to.flag(brief.counts(peer.host()));
-            Optional<Promise> bar = widestBar(brief, peer.host());
+            to.flag(handover.counts(peer.host()));
+            Optional<Promise> bar = widestBar(handover, peer.host());
             to.number(bar.map(Promise::suspectCounter).orElse(0L));
             to.number(bar.map(found -> found.token().value()).orElse(0L));
         }
         return to.toBytes();
     }
 
-    private static Optional<Promise> widestBar(StandInBrief brief, HostId host) {
-        return brief.barred().stream()
+    private static Optional<Promise> widestBar(LeaseHandover handover, HostId host) {
+        return handover.barred().stream()
                 .filter(bar -> bar.suspect().equals(host))
                 .max(Comparator.comparingLong(Promise::suspectCounter));
     }
 
     /** The fields before a request's sequence, and those behind its echo. */
-    private static void writeRequest(Payload.Writer to, StandInBrief brief) {
+    private static void writeRequest(Payload.Writer to, LeaseHandover handover) {
         Payload.Writer before = new Payload.Writer();
-        TermsCodec.write(before, brief.life());
+        TermsCodec.write(before, handover.life());
         Codes.PHASE.write(before, HostPhase.JOINED);
         to.bytes(before.toBytes());
 
         Payload.Writer behind = new Payload.Writer();
         behind.number(0); // it has no record to show
-        behind.number(brief.membership());
-        behind.number(brief.epoch());
-        TermsCodec.write(behind, brief.terms());
+        behind.number(handover.membership());
+        behind.number(handover.epoch());
+        TermsCodec.write(behind, handover.terms());
         to.bytes(behind.toBytes());
     }
 

@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 /**
  * The blocks of one formatted storage: seals what is to be written and opens what was read. Confined to one thread.
  *
- * <p>A copy that fails its checks leaves its sibling to speak (a torn write has not landed yet); two that fail, or one
- * of another format, make the entry unknown.
+ * <p>If one copy of an entry fails its checks, the other is used: a torn write counts as not landed yet. Two that fail,
+ * or one of another format, make the entry unknown.
  */
 public final class StorageBlocks {
     private static final MailCodec MAILS = new MailCodec();

@@ -6,9 +6,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The first entry of every quorum storage. Immutable; any thread.
+ * The first entry of every quorum storage. An agent checks it before it uses the storage, so that it never votes on a
+ * wrong or half-formatted one. Immutable; any thread.
  *
- * @param initEpoch differs after every {@code storage-init}; every block carries it (rule 19)
+ * @param initEpoch differs after every {@code storage-init}; every block carries it, so older ones are invalid (rule
+ *     19)
  * @param cellEpoch the init epoch of the storages with which the cell began; the same on all of them, and kept by those
  *     that come later. Whoever wrote here under an earlier init epoch has lived in the cell before this one
  * @param created wall clock of the formatting host, for people only

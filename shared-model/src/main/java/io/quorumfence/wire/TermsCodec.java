@@ -3,7 +3,7 @@ package io.quorumfence.wire;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Terms;
 
-/** The parts that beats and datagrams share. */
+/** Encodes a host's terms and incarnation, which beats and datagrams both carry. */
 final class TermsCodec {
     private TermsCodec() {}
 

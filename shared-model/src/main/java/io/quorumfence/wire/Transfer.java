@@ -11,8 +11,9 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Copies the entries of a format 1 storage into its format 2 layout. Every copy keeps its content and its write
- * sequence, and one that is invalid stays so: writers and readers find what they left. Confined to one thread.
+ * Copies the entries of a format 1 storage into its format 2 layout, so that an operator can upgrade the storage
+ * without losing the cell record. Every copy keeps its content and its write sequence, and one that is invalid stays
+ * so: writers and readers find what they left. Confined to one thread.
  */
 public final class Transfer {
     private final StorageBlocks from;

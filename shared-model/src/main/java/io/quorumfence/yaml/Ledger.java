@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Notes every effective value while a configuration is read, and where it came from. One reading, one thread. */
+/** Notes each effective value of a configuration and its source, for config explain. One reading, one thread. */
 public final class Ledger {
     /**
      * One effective value.

@@ -1,10 +1,11 @@
 package io.quorumfence.yaml;
 
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the known word that a written one stands for. Pure. */
-final class Spelling {
+/** Matches a key or value in a YAML file with the known words, and finds near misses for error messages. Pure. */
+public final class Spelling {
     private static final int NEAR = 2;
 
     private Spelling() {}
@@ -28,25 +29,27 @@ final class Spelling {
                 .min((a, b) -> Integer.compare(distance(word, a), distance(word, b)));
     }
 
-    /** Letters to insert, delete or change. */
-    private static int distance(String from, String to) {
-        int[] row = new int[to.length() + 1];
-        for (int j = 0; j <= to.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= from.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= to.length(); j++) {
-                int change = diagonal + (sameLetter(from.charAt(i - 1), to.charAt(j - 1)) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(change, Math.min(row[j], row[j - 1]) + 1);
+    /** How many letters were added, left out, changed, or swapped with their neighbour. */
+    public static int distance(String from, String to) {
+        String one = from.toLowerCase(Locale.ROOT);
+        String other = to.toLowerCase(Locale.ROOT);
+        int[][] cost = new int[one.length() + 1][other.length() + 1];
+        for (int i = 0; i <= one.length(); i++) {
+            for (int j = 0; j <= other.length(); j++) {
+                if (i == 0 || j == 0) {
+                    cost[i][j] = i + j;
+                    continue;
+                }
+                int changed = cost[i - 1][j - 1] + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+                cost[i][j] = Math.min(changed, Math.min(cost[i - 1][j], cost[i][j - 1]) + 1);
+                if (i > 1
+                        && j > 1
+                        && one.charAt(i - 1) == other.charAt(j - 2)
+                        && one.charAt(i - 2) == other.charAt(j - 1)) {
+                    cost[i][j] = Math.min(cost[i][j], cost[i - 2][j - 2] + 1);
+                }
             }
         }
-        return row[to.length()];
-    }
-
-    private static boolean sameLetter(char a, char b) {
-        return Character.toLowerCase(a) == Character.toLowerCase(b);
+        return cost[one.length()][other.length()];
     }
 }

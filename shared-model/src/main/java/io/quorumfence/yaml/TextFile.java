@@ -7,7 +7,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Reads text as editors save it: UTF-8, UTF-16 with a byte order mark, or else Windows-1252. Blocks. */
+/** Reads an operator's file as editors save it: UTF-8, UTF-16 with a byte order mark, or else Windows-1252. Blocks. */
 public final class TextFile {
     private TextFile() {}
 

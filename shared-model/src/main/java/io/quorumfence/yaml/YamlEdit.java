@@ -14,7 +14,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 
-/** Changes one value of a YAML text and leaves its comments and layout as they are. Pure. */
+/** Lets setup commands change one value in an operator's YAML file and keep its comments and layout. Pure. */
 public final class YamlEdit {
     private YamlEdit() {}
 

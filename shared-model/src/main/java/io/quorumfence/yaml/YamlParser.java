@@ -26,8 +26,11 @@ import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
-/** Turns SnakeYAML's node graph into a tree of values. Tags never construct objects. One text, one thread. */
+/** Parses a configuration file into {@link YamlValue}s. Tags never construct objects. One text, one thread. */
 final class YamlParser {
+    /** The time that the scanner takes for one value grows with the square of its length. */
+    private static final int CHARACTERS_MAX = 1 << 20;
+
     private static final int VALUES_MAX = 200_000;
     private static final int DEPTH_MAX = 50;
     private static final Set<String> TRUE = Set.of("true", "yes", "on");
@@ -46,6 +49,9 @@ final class YamlParser {
     }
 
     YamlValue document() {
+        if (text.length() > CHARACTERS_MAX) {
+            throw new YamlSyntaxException("is larger than the limit of 1 MiB for a YAML file");
+        }
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(VALUES_MAX);
         try {

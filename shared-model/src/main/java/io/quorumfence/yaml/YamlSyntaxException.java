@@ -5,6 +5,11 @@ public final class YamlSyntaxException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
     YamlSyntaxException(int line, String problem) {
-        super("is not YAML: " + problem + " (line " + line + ")");
+        this("is not YAML: " + problem + " (line " + line + ")");
+    }
+
+    /** @param message follows the name of the file */
+    YamlSyntaxException(String message) {
+        super(message);
     }
 }

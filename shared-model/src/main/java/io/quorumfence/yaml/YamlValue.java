@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One value of a YAML document, with aliases and merge keys resolved. Immutable. */
+/** A value of a configuration file and its line, for error messages. Aliases and merge keys are resolved. Immutable. */
 public sealed interface YamlValue {
     /** Parses one document, or throws {@link YamlSyntaxException}. */
     static YamlValue parse(String text) {

@@ -56,7 +56,7 @@ class BeatNotesTest {
                 .isEqualTo("Ceph's blocklist rejects the host; its watchdog deadline passes within 14 s");
         assertThat(BlocklistProof.writesElsewhereNs(proof)).isEqualTo(14_000_000_000L);
         assertThat(BlocklistProof.writesElsewhereNs(
-                        new Proof(Rung.OPERATOR, ProofLevel.VMS_GONE, "operator a: " + proof.evidence())))
+                        new Proof(FencingMethod.OPERATOR, ProofLevel.VMS_GONE, "operator a: " + proof.evidence())))
                 .isZero();
     }
 }

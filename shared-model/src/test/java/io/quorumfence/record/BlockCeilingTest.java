@@ -2,10 +2,10 @@ package io.quorumfence.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
@@ -67,7 +67,7 @@ class BlockCeilingTest {
                 new VmId(uuid(2, number)),
                 last,
                 hosts.get((number + 1) % hosts.size()),
-                new PermitBasis.HostSays(last, cell.host(last).orElseThrow().incarnation(), Rung.HOST_SAYS),
+                new PermitBasis.HostSays(last, cell.host(last).orElseThrow().incarnation(), FencingMethod.HOST_SAYS),
                 60_000);
     }
 
@@ -101,7 +101,7 @@ class BlockCeilingTest {
                     mine = round.block();
                 }
                 all.put(cell.members().get(0), Slot.of(mine));
-                register.laneRead(ONE, want.generation(), Map.copyOf(all), 0);
+                register.workerRead(ONE, want.generation(), Map.copyOf(all), 0);
             }
             outcomes.addAll(register.takeOutcomes());
         }

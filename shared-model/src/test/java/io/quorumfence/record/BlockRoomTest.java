@@ -37,7 +37,7 @@ class BlockRoomTest {
                 new VmId(new UUID(1, number)),
                 A,
                 B,
-                new PermitBasis.HostSays(A, Story.life(1, 1), io.quorumfence.model.Rung.HOST_SAYS),
+                new PermitBasis.HostSays(A, Story.incarnation(1, 1), io.quorumfence.model.FencingMethod.HOST_SAYS),
                 1_000);
     }
 
@@ -46,7 +46,7 @@ class BlockRoomTest {
             RegisterWant want = register.want(ONE).orElseThrow();
             mine = want instanceof RegisterWant.Round round ? round.block() : mine;
             assertThat(bytes(mine)).isLessThanOrEqualTo(20 * ENTRY);
-            register.laneRead(
+            register.workerRead(
                     ONE, want.generation(), Map.of(A, Slot.of(mine), B, Slot.of(BallotBlock.of(cell.record()))), 0);
         }
         return register.takeOutcomes();

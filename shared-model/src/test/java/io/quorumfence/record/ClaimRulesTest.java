@@ -4,16 +4,16 @@ import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
 import static io.quorumfence.record.Story.NO_LIMIT;
-import static io.quorumfence.record.Story.life;
+import static io.quorumfence.record.Story.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,28 +42,28 @@ class ClaimRulesTest {
     }
 
     @Test
-    void refusesASecondClaimOnOneLife() {
+    void refusesASecondClaimOnOneIncarnation() {
         cell.then(cell.claim(A, B));
         assertThat(cell.result(cell.claim(C, B))).isEqualTo("claimed");
 
-        cell.then(cell.prove(Rung.SIBLING_SSH, ProofLevel.VMS_GONE));
+        cell.then(cell.prove(FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE));
         assertThat(cell.result(cell.claim(A, B))).isEqualTo("claimed");
     }
 
     @Test
-    void refusesALifeThatIsNotTheNewest() {
+    void refusesAnIncarnationThatIsNotTheNewest() {
         RecordChange onTheFirst = cell.claim(A, B);
 
-        cell.then(new RecordChange.Join(B, life(2, 2)));
+        cell.then(new RecordChange.Join(B, incarnation(2, 2)));
 
         assertThat(cell.result(onTheFirst)).isEqualTo("stale-incarnation");
     }
 
     @Test
-    void refusesAClaimByAnEarlierLife() {
+    void refusesAClaimByAnEarlierIncarnation() {
         RecordChange byTheFirst = cell.claim(A, B);
 
-        cell.then(new RecordChange.Join(A, life(2, 2)));
+        cell.then(new RecordChange.Join(A, incarnation(2, 2)));
 
         assertThat(cell.result(byTheFirst)).isEqualTo("claimer-unfit");
     }
@@ -77,7 +77,7 @@ class ClaimRulesTest {
 
     @Test
     void refusesTheClaimOfAHostThatIsProven() {
-        cell.fence(A, B, Rung.SIBLING_SSH, ProofLevel.VMS_GONE);
+        cell.fence(A, B, FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE);
 
         assertThat(cell.result(cell.claim(B, C))).isEqualTo("claimer-unfit");
     }
@@ -120,13 +120,14 @@ class ClaimRulesTest {
     @Test
     void aClaimThatWasTakenOverIsNoLongerItsFirstClaimersToWithdrawOrProve() {
         cell.then(cell.claim(A, B));
-        RecordChange proofOfTheFirst = cell.prove(Rung.TIME, ProofLevel.VMS_GONE);
+        RecordChange proofOfTheFirst = cell.prove(FencingMethod.TIME, ProofLevel.VMS_GONE);
 
         cell.then(cell.takeOver(A, C));
 
         assertThat(cell.result(cell.withdraw(A))).isEqualTo("claim-closed");
         assertThat(cell.result(proofOfTheFirst)).isEqualTo("claim-closed");
-        assertThat(cell.result(cell.prove(Rung.TIME, ProofLevel.VMS_GONE))).isEqualTo("applied");
+        assertThat(cell.result(cell.prove(FencingMethod.TIME, ProofLevel.VMS_GONE)))
+                .isEqualTo("applied");
     }
 
     @Test
@@ -151,7 +152,7 @@ class ClaimRulesTest {
 
     @Test
     void aRebornClaimerTakesOverItsOwnClaim() {
-        cell.then(cell.claim(A, B)).then(new RecordChange.Join(A, life(2, 2)));
+        cell.then(cell.claim(A, B)).then(new RecordChange.Join(A, incarnation(2, 2)));
 
         assertThat(cell.result(cell.takeOver(A, A))).isEqualTo("applied");
     }
@@ -159,14 +160,16 @@ class ClaimRulesTest {
     @Test
     void neverLeavesAFinalStage() {
         cell.then(cell.claim(A, B)).then(cell.withdraw(A));
-        assertThat(cell.result(cell.prove(Rung.TIME, ProofLevel.VMS_GONE))).isEqualTo("claim-closed");
+        assertThat(cell.result(cell.prove(FencingMethod.TIME, ProofLevel.VMS_GONE)))
+                .isEqualTo("claim-closed");
         assertThat(cell.result(cell.takeOver(A, C))).isEqualTo("claim-closed");
         assertThat(cell.result(cell.withdraw(A))).isEqualTo("already");
 
-        cell.fence(A, B, Rung.TIME, ProofLevel.VMS_GONE);
+        cell.fence(A, B, FencingMethod.TIME, ProofLevel.VMS_GONE);
         assertThat(cell.result(cell.withdraw(A))).isEqualTo("claim-closed");
         assertThat(cell.result(cell.takeOver(A, C))).isEqualTo("claim-closed");
-        assertThat(cell.result(cell.prove(Rung.PILL, ProofLevel.VMS_GONE))).isEqualTo("already");
+        assertThat(cell.result(cell.prove(FencingMethod.PILL, ProofLevel.VMS_GONE)))
+                .isEqualTo("already");
     }
 
     @ParameterizedTest
@@ -184,25 +187,25 @@ class ClaimRulesTest {
         "POWER, VMS_GONE, proof-void",
         "POWER, HOST_GONE, applied",
     })
-    void aRungProvesNoMoreThanItCan(Rung rung, ProofLevel level, String result) {
+    void aMethodProvesNoMoreThanItCan(FencingMethod method, ProofLevel level, String result) {
         cell.then(cell.claim(A, B));
 
-        assertThat(cell.result(cell.prove(rung, level))).isEqualTo(result);
+        assertThat(cell.result(cell.prove(method, level))).isEqualTo(result);
     }
 
     @Test
     void aTimeProofIsVoidUnderAnotherEpoch() {
         cell.then(cell.claim(A, B));
-        RecordChange.Prove judgedBefore = cell.prove(Rung.TIME, ProofLevel.VMS_GONE);
-        RecordChange byHand = cell.prove(Rung.SIBLING_SSH, ProofLevel.VMS_GONE);
+        RecordChange.Prove judgedBefore = cell.prove(FencingMethod.TIME, ProofLevel.VMS_GONE);
+        RecordChange byHand = cell.prove(FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE);
 
-        cell.fence(A, C, Rung.TIME, ProofLevel.HOST_GONE);
+        cell.fence(A, C, FencingMethod.TIME, ProofLevel.HOST_GONE);
 
         assertThat(cell.result(judgedBefore)).isEqualTo("epoch-moved");
         assertThat(cell.result(byHand)).isEqualTo("applied");
         Proof proof = judgedBefore.proof();
         RecordChange judgedNow = new RecordChange.Prove(
-                judgedBefore.token(), A, life(1, 1), cell.record().epoch(), proof);
+                judgedBefore.token(), A, incarnation(1, 1), cell.record().epoch(), proof);
         assertThat(cell.result(judgedNow)).isEqualTo("applied");
     }
 
@@ -210,12 +213,12 @@ class ClaimRulesTest {
     void onlyHostGoneLeavesTheCountsAndEndsThePermitsThere() {
         cell.then(cell.grantBySaying("r1", A, B)).then(cell.redeem());
 
-        cell.fence(A, B, Rung.SIBLING_SSH, ProofLevel.VMS_GONE);
+        cell.fence(A, B, FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE);
         assertThat(cell.record().gone()).isEmpty();
         assertThat(cell.lastPermit().stage()).isEqualTo(PermitStage.REDEEMED);
 
-        cell.then(new RecordChange.Join(B, life(2, 1)));
-        cell.fence(A, B, Rung.TIME, ProofLevel.HOST_GONE);
+        cell.then(new RecordChange.Join(B, incarnation(2, 1)));
+        cell.fence(A, B, FencingMethod.TIME, ProofLevel.HOST_GONE);
         assertThat(cell.record().gone()).containsExactly(B);
         assertThat(cell.lastPermit().stage()).isEqualTo(PermitStage.ENDED);
     }
@@ -226,7 +229,7 @@ class ClaimRulesTest {
         assertThat(cell.result(cell.claim(A, C, Set.of(), 1))).isEqualTo("storm-guard");
         assertThat(cell.result(cell.claim(A, C, Set.of(), 2))).isEqualTo("applied");
 
-        cell.then(cell.prove(Rung.TIME, ProofLevel.HOST_GONE));
+        cell.then(cell.prove(FencingMethod.TIME, ProofLevel.HOST_GONE));
         assertThat(cell.result(cell.claim(A, C, Set.of(), 1))).isEqualTo("storm-guard");
         assertThat(cell.result(cell.claim(A, C, Set.of(cell.lastClaim().token()), 1)))
                 .isEqualTo("applied");
@@ -237,13 +240,14 @@ class ClaimRulesTest {
         cell.then(cell.claim(A, B)).then(cell.withdraw(A));
         assertThat(cell.result(cell.claim(A, C, Set.of(), 1))).isEqualTo("applied");
 
-        cell.then(cell.claim(A, B)).then(new RecordChange.Join(B, life(2, 2)));
+        cell.then(cell.claim(A, B)).then(new RecordChange.Join(B, incarnation(2, 2)));
         assertThat(cell.result(cell.claim(A, C, Set.of(), 1))).isEqualTo("applied");
     }
 
     @Test
     void aRunOfWithdrawnClaimsDoesNotMakeTheStormGuardForget() {
-        cell.fence(A, B, Rung.SIBLING_SSH, ProofLevel.VMS_GONE).then(new RecordChange.Join(B, life(2, 2)));
+        cell.fence(A, B, FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE)
+                .then(new RecordChange.Join(B, incarnation(2, 2)));
         for (int i = 0; i < 40; i++) {
             cell.then(cell.claim(A, C, Set.of(), NO_LIMIT)).then(cell.withdraw(C));
         }

@@ -3,14 +3,14 @@ package io.quorumfence.record;
 import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
-import static io.quorumfence.record.Story.life;
+import static io.quorumfence.record.Story.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,9 +25,9 @@ class CompactionTest {
 
     private void fenceAndRejoin(int times) {
         for (int i = 0; i < times; i++) {
-            cell.fence(A, B, Rung.TIME, ProofLevel.HOST_GONE);
+            cell.fence(A, B, FencingMethod.TIME, ProofLevel.HOST_GONE);
             long counter = cell.record().host(B).orElseThrow().incarnation().counter() + 1;
-            cell.then(new RecordChange.Join(B, life(counter, counter)));
+            cell.then(new RecordChange.Join(B, incarnation(counter, counter)));
         }
     }
 
@@ -42,8 +42,8 @@ class CompactionTest {
     }
 
     @Test
-    void keepsAProvenClaimWhileItsLifeIsTheNewest() {
-        cell.fence(A, C, Rung.SIBLING_SSH, ProofLevel.VMS_GONE);
+    void keepsAProvenClaimWhileItsIncarnationIsTheNewest() {
+        cell.fence(A, C, FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE);
         FenceToken evidence = cell.lastClaim().token();
 
         fenceAndRejoin(3 * Compaction.CLOSED_CLAIMS);

@@ -50,7 +50,7 @@ class ExemptionCeilingTest {
         room = new BlockRoom(StorageBlocks::bytesOf, new Layout(hosts, 32 * 1024).ballotRoom());
         CellRecord record = CellRecord.first(new CellId("cell"), members, List.of(new StorageId("s1")));
         for (int i = 0; i < hosts; i++) {
-            record = tried(record, new RecordChange.Join(members.get(i), life(i)));
+            record = tried(record, new RecordChange.Join(members.get(i), incarnation(i)));
         }
         return record;
     }
@@ -59,7 +59,9 @@ class ExemptionCeilingTest {
     private CellRecord heard(CellRecord record, int host) {
         CellRecord next = record;
         for (Exemption entry : record.exemptions()) {
-            next = after(next, new RecordChange.HearProtected(entry.vm(), entry.turn(), members.get(host), life(host)));
+            next = after(
+                    next,
+                    new RecordChange.HearProtected(entry.vm(), entry.turn(), members.get(host), incarnation(host)));
         }
         return next;
     }
@@ -68,7 +70,7 @@ class ExemptionCeilingTest {
         return change.applyTo(record) instanceof ChangeResult.Applied applied ? applied.next() : record;
     }
 
-    private static Incarnation life(int host) {
+    private static Incarnation incarnation(int host) {
         return new Incarnation(1, new UUID(3, host));
     }
 

@@ -4,14 +4,14 @@ import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
 import static io.quorumfence.record.Story.VM;
-import static io.quorumfence.record.Story.life;
+import static io.quorumfence.record.Story.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 class ExemptionRulesTest {
     private static final RecordChange IGNORE = new RecordChange.IgnoreVm(VM, "jane", "a scratch VM");
     private static final RecordChange PROTECT = new RecordChange.ProtectVm(VM);
-    private static final Incarnation FIRST = life(1, 1);
+    private static final Incarnation FIRST = incarnation(1, 1);
 
     private final Story cell = Story.ofJoined(3);
 
-    private RecordChange heard(HostId host, Incarnation life) {
+    private RecordChange heard(HostId host, Incarnation incarnation) {
         return new RecordChange.HearProtected(
-                VM, cell.record().exemption(VM).orElseThrow().turn(), host, life);
+                VM, cell.record().exemption(VM).orElseThrow().turn(), host, incarnation);
     }
 
     private List<HostId> awaited() {
@@ -77,7 +77,7 @@ class ExemptionRulesTest {
     }
 
     @Test
-    void aWordOfAnEarlierTurnOrLifeCountsForNothing() {
+    void aWordOfAnEarlierTurnOrIncarnationCountsForNothing() {
         cell.then(IGNORE).then(PROTECT);
         RecordChange early = heard(C, FIRST);
         cell.then(heard(A, FIRST)).then(IGNORE);
@@ -86,7 +86,7 @@ class ExemptionRulesTest {
         cell.then(PROTECT);
         assertThat(cell.result(early)).isEqualTo("already");
         assertThat(awaited()).containsExactly(A, B, C);
-        cell.then(heard(A, FIRST)).then(new RecordChange.Join(A, life(2, 1)));
+        cell.then(heard(A, FIRST)).then(new RecordChange.Join(A, incarnation(2, 1)));
         assertThat(awaited()).contains(A);
         assertThat(cell.result(heard(A, FIRST))).isEqualTo("stale-incarnation");
     }
@@ -97,13 +97,13 @@ class ExemptionRulesTest {
         cell.then(cell.claim(B, A)).then(heard(C, FIRST));
         assertThat(awaited()).containsExactly(A);
 
-        cell.then(cell.prove(Rung.TIME, ProofLevel.VMS_GONE));
+        cell.then(cell.prove(FencingMethod.TIME, ProofLevel.VMS_GONE));
         assertThat(awaited()).containsExactly(A);
     }
 
     @Test
     void aHostThatIsGoneIsNotAwaited() {
-        cell.then(IGNORE).fence(B, A, Rung.TIME, ProofLevel.HOST_GONE).then(PROTECT);
+        cell.then(IGNORE).fence(B, A, FencingMethod.TIME, ProofLevel.HOST_GONE).then(PROTECT);
 
         assertThat(awaited()).containsExactly(B, C);
         cell.then(heard(B, FIRST)).then(heard(C, FIRST));
@@ -113,13 +113,13 @@ class ExemptionRulesTest {
     /** Found by seed 767518703: ignored again, the entry took the proof for one that speaks of the VM. */
     @Test
     void aProofFromBeforeTheEntrySpeaksOfTheVmAndOneSinceThenNever() {
-        Story before = Story.ofJoined(3).fence(B, A, Rung.TIME, ProofLevel.VMS_GONE);
+        Story before = Story.ofJoined(3).fence(B, A, FencingMethod.TIME, ProofLevel.VMS_GONE);
         before.then(IGNORE).then(PROTECT);
         assertThat(before.record().awaitedFor(before.record().exemption(VM).orElseThrow()))
                 .containsExactly(B, C);
         assertThat(before.record().speaksOf(before.lastClaim(), VM)).isTrue();
 
-        cell.then(IGNORE).fence(B, A, Rung.TIME, ProofLevel.VMS_GONE);
+        cell.then(IGNORE).fence(B, A, FencingMethod.TIME, ProofLevel.VMS_GONE);
         cell.then(PROTECT).then(IGNORE).then(PROTECT);
         assertThat(awaited()).contains(A);
         assertThat(cell.record().speaksOf(cell.lastClaim(), VM)).isFalse();
@@ -130,10 +130,10 @@ class ExemptionRulesTest {
         cell.then(cell.claim(B, A));
         assertThat(cell.result(IGNORE)).isEqualTo("fence-under-way");
 
-        cell.then(cell.prove(Rung.OPERATOR, ProofLevel.VMS_GONE));
+        cell.then(cell.prove(FencingMethod.OPERATOR, ProofLevel.VMS_GONE));
         assertThat(cell.result(IGNORE)).isEqualTo("fence-under-way");
 
-        cell.then(new RecordChange.Join(A, life(2, 2)));
+        cell.then(new RecordChange.Join(A, incarnation(2, 2)));
         assertThat(cell.result(IGNORE)).isEqualTo("applied");
     }
 }

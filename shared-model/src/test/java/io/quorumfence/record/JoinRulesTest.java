@@ -3,16 +3,16 @@ package io.quorumfence.record;
 import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
-import static io.quorumfence.record.Story.life;
+import static io.quorumfence.record.Story.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +20,7 @@ class JoinRulesTest {
     private final Story cell = Story.ofJoined(3);
 
     private static RecordChange.Join join(HostId host, long counter, long boot) {
-        return new RecordChange.Join(host, life(counter, boot));
+        return new RecordChange.Join(host, incarnation(counter, boot));
     }
 
     private Proof lastProof() {
@@ -32,14 +32,14 @@ class JoinRulesTest {
         CellRecord record = cell.record();
         int membership = record.membership();
 
-        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, life(3, 2), 1, membership), record)
-                        .isJoined(B, life(3, 2)))
+        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, incarnation(3, 2), 1, membership), record)
+                        .isJoined(B, incarnation(3, 2)))
                 .isTrue();
-        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, life(3, 2), 0, membership), record))
+        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, incarnation(3, 2), 0, membership), record))
                 .isEqualTo(record);
-        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, life(3, 2), 1, membership + 1), record))
+        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, incarnation(3, 2), 1, membership + 1), record))
                 .isEqualTo(record);
-        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, life(1, 2), 1, membership), record))
+        assertThat(JoinRules.granting(new PeerMessage.JoinRequest(B, A, incarnation(1, 2), 1, membership), record))
                 .isEqualTo(record);
     }
 
@@ -49,12 +49,12 @@ class JoinRulesTest {
     }
 
     @Test
-    void isAlreadyTrueForTheLifeThatJoined() {
+    void isAlreadyTrueForTheIncarnationThatJoined() {
         assertThat(cell.result(join(A, 1, 1))).isEqualTo("already");
     }
 
     @Test
-    void refusesALifeThatIsNotLater() {
+    void refusesAnIncarnationThatIsNotLater() {
         cell.then(join(A, 3, 2));
 
         assertThat(cell.result(join(A, 2, 9))).isEqualTo("stale-incarnation");
@@ -62,8 +62,8 @@ class JoinRulesTest {
     }
 
     @Test
-    void refusesTheLifeThatWasProvenGone() {
-        cell.fence(A, B, Rung.TIME, ProofLevel.HOST_GONE);
+    void refusesTheIncarnationThatWasProvenGone() {
+        cell.fence(A, B, FencingMethod.TIME, ProofLevel.HOST_GONE);
 
         assertThat(cell.result(join(B, 1, 1))).isEqualTo("stale-incarnation");
     }
@@ -72,16 +72,16 @@ class JoinRulesTest {
     void aNewBootClosesAnOpenClaimAsRebornAndTheHostAsGone() {
         cell.then(cell.claim(A, B)).then(join(B, 2, 2));
 
-        assertThat(lastProof().rung()).isEqualTo(Rung.REBORN);
+        assertThat(lastProof().rung()).isEqualTo(FencingMethod.REBORN);
         assertThat(lastProof().level()).isEqualTo(ProofLevel.HOST_GONE);
         assertThat(cell.record().isBarred(B)).isFalse();
     }
 
     @Test
-    void aLatchedLifeOfTheSameBootClosesAnOpenClaimForItsVmsOnly() {
+    void aLatchedIncarnationOfTheSameBootClosesAnOpenClaimForItsVmsOnly() {
         cell.then(cell.claim(A, B)).then(join(B, 2, 1));
 
-        assertThat(lastProof().rung()).isEqualTo(Rung.HOST_SAYS);
+        assertThat(lastProof().rung()).isEqualTo(FencingMethod.HOST_SAYS);
         assertThat(lastProof().level()).isEqualTo(ProofLevel.VMS_GONE);
     }
 
@@ -104,7 +104,7 @@ class JoinRulesTest {
 
     @Test
     void bringsAGoneHostBackIntoTheCountsUnderANewEpoch() {
-        cell.fence(A, B, Rung.TIME, ProofLevel.HOST_GONE);
+        cell.fence(A, B, FencingMethod.TIME, ProofLevel.HOST_GONE);
         assertThat(cell.record().counted()).containsExactly(A, C);
         long before = cell.record().epoch();
 

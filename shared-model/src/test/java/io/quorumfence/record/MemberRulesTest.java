@@ -3,15 +3,15 @@ package io.quorumfence.record;
 import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
-import static io.quorumfence.record.Story.life;
+import static io.quorumfence.record.Story.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -28,12 +28,12 @@ class MemberRulesTest {
     }
 
     private static RecordChange leave(HostId host, long counter, long boot) {
-        return new RecordChange.TakeLeave(host, life(counter, boot));
+        return new RecordChange.TakeLeave(host, incarnation(counter, boot));
     }
 
     @Test
     void aNewHostIsInNoCountOfAnyEpochUntilItJoins() {
-        cell.fence(A, C, Rung.TIME, ProofLevel.HOST_GONE).then(new RecordChange.Join(C, life(2, 2)));
+        cell.fence(A, C, FencingMethod.TIME, ProofLevel.HOST_GONE).then(new RecordChange.Join(C, incarnation(2, 2)));
         CellRecord before = cell.record();
 
         cell.then(ADD);
@@ -49,7 +49,7 @@ class MemberRulesTest {
         assertThat(cell.result(ADD)).isEqualTo("already");
         assertThat(cell.result(new RecordChange.AddHost(new HostId("h6"), 5))).isEqualTo("not-configured");
 
-        cell.then(new RecordChange.Join(D, life(1, 4)));
+        cell.then(new RecordChange.Join(D, incarnation(1, 4)));
 
         assertThat(cell.record().counted()).containsExactly(A, B, C, D);
         assertThat(cell.record().epoch()).isEqualTo(before.epoch() + 1);
@@ -63,7 +63,7 @@ class MemberRulesTest {
         assertThat(cell.record().size()).isEqualTo(2);
         assertThat(cell.result(remove(C))).isEqualTo("already");
         assertThat(cell.result(cell.grantBySaying("r1", A, C))).isEqualTo("destination-unfit");
-        assertThat(cell.result(new RecordChange.Join(C, life(2, 2)))).isEqualTo("host-removed");
+        assertThat(cell.result(new RecordChange.Join(C, incarnation(2, 2)))).isEqualTo("host-removed");
 
         cell.then(leave(C, 1, 1));
 
@@ -72,11 +72,11 @@ class MemberRulesTest {
         assertThat(cell.result(cell.grantByClaim("r1", C, A)))
                 .as("its VMs may start")
                 .isEqualTo("applied");
-        assertThat(cell.result(new RecordChange.Join(C, life(2, 2)))).isEqualTo("host-removed");
+        assertThat(cell.result(new RecordChange.Join(C, incarnation(2, 2)))).isEqualTo("host-removed");
 
         cell.then(new RecordChange.AddHost(C, 2));
         assertThat(cell.record().counted()).containsExactly(A, B);
-        cell.then(new RecordChange.Join(C, life(2, 1)));
+        cell.then(new RecordChange.Join(C, incarnation(2, 1)));
         assertThat(cell.record().counted()).containsExactly(A, B, C);
     }
 
@@ -101,7 +101,7 @@ class MemberRulesTest {
 
         Story suspected = Story.ofJoined(3);
         suspected.then(remove(C)).then(suspected.claim(A, C)).then(leave(C, 1, 1));
-        assertThat(suspected.lastClaim().proof().orElseThrow().rung()).isEqualTo(Rung.HOST_SAYS);
+        assertThat(suspected.lastClaim().proof().orElseThrow().rung()).isEqualTo(FencingMethod.HOST_SAYS);
     }
 
     @Test
@@ -109,7 +109,7 @@ class MemberRulesTest {
         cell.then(cell.grantBySaying("r1", A, C)).then(cell.redeem());
         cell.then(remove(C)).then(cell.claim(A, C)).then(leave(C, 2, 2));
 
-        assertThat(cell.lastClaim().proof().orElseThrow().rung()).isEqualTo(Rung.REBORN);
+        assertThat(cell.lastClaim().proof().orElseThrow().rung()).isEqualTo(FencingMethod.REBORN);
         assertThat(cell.lastPermit().isOpen()).isFalse();
         assertThat(cell.record().gone()).containsExactly(C);
     }
@@ -118,7 +118,9 @@ class MemberRulesTest {
     void aRebootedHostThatLeavesUnderAPowerIntentIsProvenHoweverTheIntentEnds() {
         cell.then(remove(C)).then(cell.claim(A, C)).then(cell.intend());
         List<RecordChange> ends = List.of(
-                cell.abandon(A), cell.prove(Rung.POWER, ProofLevel.HOST_GONE), new RecordChange.Join(A, life(2, 2)));
+                cell.abandon(A),
+                cell.prove(FencingMethod.POWER, ProofLevel.HOST_GONE),
+                new RecordChange.Join(A, incarnation(2, 2)));
         assertThat(cell.result(leave(C, 1, 1))).isEqualTo("fence-under-way");
 
         cell.then(leave(C, 2, 2));
@@ -137,7 +139,9 @@ class MemberRulesTest {
         cell.then(remove(C)).then(cell.claim(A, C)).then(cell.intend());
         RecordChange abandon = cell.abandon(A);
 
-        cell.then(leave(C, 2, 2)).then(new RecordChange.AddHost(C, 2)).then(new RecordChange.Join(C, life(3, 2)));
+        cell.then(leave(C, 2, 2))
+                .then(new RecordChange.AddHost(C, 2))
+                .then(new RecordChange.Join(C, incarnation(3, 2)));
 
         assertThat(cell.result(cell.grantBySaying("r1", B, C))).isEqualTo("destination-unfit");
         assertThat(cell.then(abandon).result(cell.grantBySaying("r1", B, C))).isEqualTo("applied");
@@ -192,13 +196,13 @@ class MemberRulesTest {
 
     @Test
     void ofAHostWhosePowerNobodyHasProvenOffAPersonMustSayThatItIs() {
-        cell.fence(A, C, Rung.SIBLING_SSH, ProofLevel.VMS_GONE);
+        cell.fence(A, C, FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE);
         assertThat(cell.result(remove(C))).isEqualTo("not-proven-off");
 
         cell.then(new RecordChange.RemoveHost(C, true));
 
         assertThat(cell.record().counted()).containsExactly(A, B);
-        Story gone = Story.ofJoined(3).fence(A, C, Rung.TIME, ProofLevel.HOST_GONE);
+        Story gone = Story.ofJoined(3).fence(A, C, FencingMethod.TIME, ProofLevel.HOST_GONE);
         assertThat(gone.then(remove(C)).record().retired()).containsExactly(C);
 
         Story alive = Story.ofJoined(3).then(new RecordChange.RemoveHost(C, true));
@@ -209,7 +213,7 @@ class MemberRulesTest {
     void thePowerIntentOfAHostThatIsOffForGoodKeepsNobody() {
         cell.then(cell.claim(C, B));
         cell.then(cell.intend());
-        cell.fence(A, C, Rung.TIME, ProofLevel.VMS_GONE);
+        cell.fence(A, C, FencingMethod.TIME, ProofLevel.VMS_GONE);
         assertThat(cell.result(remove(C))).isEqualTo("fence-under-way");
 
         cell.then(new RecordChange.RemoveHost(C, true));
@@ -219,7 +223,7 @@ class MemberRulesTest {
 
     @Test
     void whoNeverCameLeavesAtOnceAndTheLastOneStays() {
-        Story empty = Story.ofNobody(3).then(new RecordChange.Join(A, life(1, 1)));
+        Story empty = Story.ofNobody(3).then(new RecordChange.Join(A, incarnation(1, 1)));
         assertThat(empty.result(remove(A))).isEqualTo("last-host");
         assertThat(empty.result(remove(D))).isEqualTo("unknown-host");
 

@@ -4,32 +4,32 @@ import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
 import static io.quorumfence.record.Story.VM;
-import static io.quorumfence.record.Story.life;
+import static io.quorumfence.record.Story.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MoveRulesTest {
-    private static final Incarnation LIFE = life(1, 1);
+    private static final Incarnation INCARNATION = incarnation(1, 1);
 
     private final Story cell = Story.ofJoined(3).then(start("1", A));
 
     private static RecordChange start(String name, HostId host) {
-        return new RecordChange.TakeClaim(Permit.START_CLAIM + name, VM, host, LIFE);
+        return new RecordChange.TakeClaim(Permit.START_CLAIM + name, VM, host, INCARNATION);
     }
 
     private static RecordChange reserve(String name, HostId from, HostId to) {
-        return new RecordChange.ReserveMove(Permit.MOVE_CLAIM + name, VM, from, to, LIFE);
+        return new RecordChange.ReserveMove(Permit.MOVE_CLAIM + name, VM, from, to, INCARNATION);
     }
 
     private static RecordChange arrive(long reservation, HostId to) {
-        return new RecordChange.TakeMoved(reservation, Permit.START_CLAIM + "moved", VM, to, LIFE);
+        return new RecordChange.TakeMoved(reservation, Permit.START_CLAIM + "moved", VM, to, INCARNATION);
     }
 
     private List<HostId> holders() {
@@ -122,7 +122,7 @@ class MoveRulesTest {
     void aProofOnOneSideLeavesTheOther() {
         cell.then(reserve("1", A, B)).then(arrive(cell.lastPermit().id(), B));
 
-        cell.fence(C, A, Rung.TIME, ProofLevel.VMS_GONE);
+        cell.fence(C, A, FencingMethod.TIME, ProofLevel.VMS_GONE);
 
         assertThat(holders()).containsExactly(B);
         assertThat(cell.result(cell.grantByClaim("r1", A, C))).isEqualTo("permit-exists");
@@ -132,7 +132,7 @@ class MoveRulesTest {
     void aProofOnTheDestinationLeavesTheSource() {
         cell.then(reserve("1", A, B));
 
-        cell.fence(C, B, Rung.SIBLING_SSH, ProofLevel.VMS_GONE);
+        cell.fence(C, B, FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE);
 
         assertThat(holders()).containsExactly(A);
         assertThat(cell.result(start("2", A))).isEqualTo("applied");
@@ -142,7 +142,7 @@ class MoveRulesTest {
     void theLastOneStaysForTheGate() {
         cell.then(reserve("1", A, B)).then(arrive(cell.lastPermit().id(), B));
 
-        cell.fence(C, A, Rung.TIME, ProofLevel.VMS_GONE).fence(C, B, Rung.TIME, ProofLevel.VMS_GONE);
+        cell.fence(C, A, FencingMethod.TIME, ProofLevel.VMS_GONE).fence(C, B, FencingMethod.TIME, ProofLevel.VMS_GONE);
 
         assertThat(holders()).containsExactly(B);
         assertThat(cell.result(start("2", C))).isEqualTo("applied");
@@ -153,7 +153,7 @@ class MoveRulesTest {
     void aNewBootOfOneSideLeavesTheOther() {
         cell.then(reserve("1", A, B)).then(arrive(cell.lastPermit().id(), B));
 
-        cell.then(new RecordChange.Join(A, life(2, 2)));
+        cell.then(new RecordChange.Join(A, incarnation(2, 2)));
 
         assertThat(holders()).containsExactly(B);
     }

@@ -4,14 +4,14 @@ import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
 import static io.quorumfence.record.Story.VM;
-import static io.quorumfence.record.Story.life;
+import static io.quorumfence.record.Story.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import java.util.Optional;
 import java.util.UUID;
@@ -21,7 +21,7 @@ class PermitRulesTest {
     private final Story cell = Story.ofJoined(3);
 
     private Story bProven() {
-        return cell.fence(A, B, Rung.SIBLING_SSH, ProofLevel.VMS_GONE);
+        return cell.fence(A, B, FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE);
     }
 
     @Test
@@ -29,34 +29,34 @@ class PermitRulesTest {
         cell.then(cell.grantBySaying("r1", A, B));
 
         Permit permit = cell.lastPermit();
-        assertThat(permit.destinationIncarnation()).isEqualTo(life(1, 1));
+        assertThat(permit.destinationIncarnation()).isEqualTo(incarnation(1, 1));
         assertThat(permit.stage()).isEqualTo(PermitStage.GRANTED);
         assertThat(permit.claim()).isEmpty();
     }
 
     @Test
-    void grantsOnAProvenClaimAndNamesItsRung() {
+    void grantsOnAProvenClaimAndNamesItsMethod() {
         bProven().then(cell.grantByClaim("r1", B, C));
 
-        assertThat(cell.lastPermit().rung()).isEqualTo(Rung.SIBLING_SSH);
+        assertThat(cell.lastPermit().rung()).isEqualTo(FencingMethod.SIBLING_SSH);
         assertThat(cell.lastPermit().claim()).contains(cell.lastClaim().token());
     }
 
     @Test
     void grantsAndRedeemsInOneVersion() {
-        RecordChange wish = new RecordChange.GrantRedeemed(bProven().grantByClaim("r1", B, C), life(1, 1));
+        RecordChange wish = new RecordChange.GrantRedeemed(bProven().grantByClaim("r1", B, C), incarnation(1, 1));
         long before = cell.record().version();
 
         cell.then(wish);
 
-        assertThat(cell.lastPermit().isHeldBy(C, life(1, 1))).isTrue();
+        assertThat(cell.lastPermit().isHeldBy(C, incarnation(1, 1))).isTrue();
         assertThat(cell.record().version()).isEqualTo(before + 1);
         assertThat(wish.applyTo(cell.record())).isInstanceOf(ChangeResult.Already.class);
     }
 
     @Test
     void grantsNothingThatItCannotRedeem() {
-        RecordChange wish = new RecordChange.GrantRedeemed(bProven().grantByClaim("r1", B, C), life(9, 1));
+        RecordChange wish = new RecordChange.GrantRedeemed(bProven().grantByClaim("r1", B, C), incarnation(9, 1));
 
         assertThat(cell.result(wish)).isEqualTo("permit-other-host");
     }
@@ -66,7 +66,7 @@ class PermitRulesTest {
         RecordChange.GrantPermit grant = bProven().grantByClaim("r1", B, C);
         cell.then(grant);
 
-        assertThat(new RecordChange.GrantRedeemed(grant, life(1, 1)).applyTo(cell.record()))
+        assertThat(new RecordChange.GrantRedeemed(grant, incarnation(1, 1)).applyTo(cell.record()))
                 .isInstanceOf(ChangeResult.Already.class);
     }
 
@@ -107,7 +107,7 @@ class PermitRulesTest {
 
     @Test
     void aProofEndsWhenItsHostJoinsAgain() {
-        bProven().then(cell.grantByClaim("r1", B, C)).then(new RecordChange.Join(B, life(2, 2)));
+        bProven().then(cell.grantByClaim("r1", B, C)).then(new RecordChange.Join(B, incarnation(2, 2)));
 
         assertThat(cell.result(cell.redeem())).isEqualTo("proof-void");
         assertThat(cell.result(cell.grantByClaim("r2", B, A))).isEqualTo("proof-void");
@@ -115,17 +115,17 @@ class PermitRulesTest {
 
     @Test
     void aHostsWordEndsWhenItJoinsAgain() {
-        RecordChange onTheWordOfLife1 = cell.grantBySaying("r1", A, B);
+        RecordChange onTheWordOfIncarnation1 = cell.grantBySaying("r1", A, B);
 
-        cell.then(new RecordChange.Join(A, life(2, 2)));
+        cell.then(new RecordChange.Join(A, incarnation(2, 2)));
 
-        assertThat(cell.result(onTheWordOfLife1)).isEqualTo("proof-void");
+        assertThat(cell.result(onTheWordOfIncarnation1)).isEqualTo("proof-void");
     }
 
     @Test
     void aHostsWordIsOnlyAboutItself() {
         RecordChange wish = new RecordChange.GrantPermit(
-                "r1", VM, B, C, new PermitBasis.HostSays(A, life(1, 1), Rung.HOST_SAYS), 1_000);
+                "r1", VM, B, C, new PermitBasis.HostSays(A, incarnation(1, 1), FencingMethod.HOST_SAYS), 1_000);
 
         assertThat(cell.result(wish)).isEqualTo("proof-void");
     }
@@ -135,13 +135,13 @@ class PermitRulesTest {
         cell.then(cell.claim(A, B));
         assertThat(cell.result(cell.grantBySaying("r1", A, B))).isEqualTo("destination-unfit");
 
-        cell.then(cell.prove(Rung.SIBLING_SSH, ProofLevel.VMS_GONE));
+        cell.then(cell.prove(FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE));
         assertThat(cell.result(cell.grantBySaying("r1", A, B))).isEqualTo("destination-unfit");
 
-        cell.fence(A, C, Rung.TIME, ProofLevel.HOST_GONE);
+        cell.fence(A, C, FencingMethod.TIME, ProofLevel.HOST_GONE);
         assertThat(cell.result(cell.grantBySaying("r1", A, C))).isEqualTo("destination-unfit");
 
-        Story young = Story.ofNobody(2).then(new RecordChange.Join(A, life(1, 1)));
+        Story young = Story.ofNobody(2).then(new RecordChange.Join(A, incarnation(1, 1)));
         assertThat(young.result(young.grantBySaying("r1", A, B))).isEqualTo("destination-unfit");
     }
 
@@ -192,7 +192,7 @@ class PermitRulesTest {
         cell.then(cell.claim(A, C));
         assertThat(cell.result(again)).as("suspected is not dead").isEqualTo("permit-exists");
 
-        cell.then(cell.prove(Rung.TIME, ProofLevel.VMS_GONE)).then(again);
+        cell.then(cell.prove(FencingMethod.TIME, ProofLevel.VMS_GONE)).then(again);
 
         assertThat(cell.record().openPermits(VM)).containsExactly(cell.lastPermit());
         assertThat(cell.result(cell.redeem())).isEqualTo("applied");
@@ -200,11 +200,11 @@ class PermitRulesTest {
 
     /** It may start the VM under the old permit still: its own word ends that. */
     @Test
-    void aLaterLifeInTheSameBootHoldsWhatTheProvenOneHadRedeemed() {
+    void aLaterIncarnationInTheSameBootHoldsWhatTheProvenOneHadRedeemed() {
         bProven();
         FenceToken onB = cell.lastClaim().token();
         cell.then(cell.grantByClaim("r1", B, C)).then(cell.redeem());
-        cell.fence(A, C, Rung.TIME, ProofLevel.VMS_GONE).then(new RecordChange.Join(C, life(2, 1)));
+        cell.fence(A, C, FencingMethod.TIME, ProofLevel.VMS_GONE).then(new RecordChange.Join(C, incarnation(2, 1)));
 
         assertThat(cell.result(new RecordChange.GrantPermit("r2", VM, B, A, new PermitBasis.ProvenClaim(onB), 1_000)))
                 .isEqualTo("permit-exists");
@@ -221,8 +221,8 @@ class PermitRulesTest {
     }
 
     @Test
-    void theWordOfALaterLifeCoversWhatAnEarlierOneRedeemed() {
-        cell.then(cell.grantBySaying("r1", A, B)).then(cell.redeem()).then(new RecordChange.Join(B, life(2, 1)));
+    void theWordOfALaterIncarnationCoversWhatAnEarlierOneRedeemed() {
+        cell.then(cell.grantBySaying("r1", A, B)).then(cell.redeem()).then(new RecordChange.Join(B, incarnation(2, 1)));
 
         cell.then(cell.grantBySaying("r2", B, C));
 
@@ -239,18 +239,18 @@ class PermitRulesTest {
     }
 
     @Test
-    void isRedeemedByItsDestinationsLifeAlone() {
+    void isRedeemedByItsDestinationsIncarnationAlone() {
         cell.then(cell.grantBySaying("r1", A, B));
         long id = cell.lastPermit().id();
 
         VmId vm = cell.lastPermit().vm();
-        assertThat(cell.result(new RecordChange.RedeemPermit(id, new VmId(new UUID(9, 9)), B, life(1, 1))))
+        assertThat(cell.result(new RecordChange.RedeemPermit(id, new VmId(new UUID(9, 9)), B, incarnation(1, 1))))
                 .isEqualTo("permit-other-vm");
-        assertThat(cell.result(new RecordChange.RedeemPermit(id, vm, C, life(1, 1))))
+        assertThat(cell.result(new RecordChange.RedeemPermit(id, vm, C, incarnation(1, 1))))
                 .isEqualTo("permit-other-host");
-        assertThat(cell.result(new RecordChange.RedeemPermit(id, vm, B, life(2, 1))))
+        assertThat(cell.result(new RecordChange.RedeemPermit(id, vm, B, incarnation(2, 1))))
                 .isEqualTo("permit-other-host");
-        assertThat(cell.result(new RecordChange.RedeemPermit(id + 1, vm, B, life(1, 1))))
+        assertThat(cell.result(new RecordChange.RedeemPermit(id + 1, vm, B, incarnation(1, 1))))
                 .isEqualTo("permit-ended");
     }
 
@@ -262,11 +262,11 @@ class PermitRulesTest {
     }
 
     @Test
-    void isNotRedeemedByALifeThatWasFollowed() {
+    void isNotRedeemedByAnIncarnationThatWasFollowed() {
         cell.then(cell.grantBySaying("r1", A, B));
         RecordChange late = cell.redeem();
 
-        cell.then(new RecordChange.Join(B, life(2, 1)));
+        cell.then(new RecordChange.Join(B, incarnation(2, 1)));
 
         assertThat(cell.result(late)).isEqualTo("permit-ended");
     }

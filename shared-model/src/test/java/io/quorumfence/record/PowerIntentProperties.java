@@ -2,12 +2,12 @@ package io.quorumfence.record;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -16,7 +16,7 @@ import net.jqwik.api.Property;
 
 /** Whatever is wished by whomever, an open power intent ends only by who can know that no command is under way. */
 class PowerIntentProperties {
-    private static final Rung[] RUNGS = Rung.values();
+    private static final FencingMethod[] METHODS = FencingMethod.values();
 
     @Property(tries = 400)
     void anOpenIntentEndsOnlyByItsHolderOrAfterItsHoldersEnd(@ForAll long seed) {
@@ -64,7 +64,8 @@ class PowerIntentProperties {
         HostEntry entry = record.host(open.claimer()).orElseThrow();
         boolean hasEnded = record.standingClaimOn(open.claimer(), entry.incarnation())
                 .flatMap(Claim::proof)
-                .filter(proof -> Set.of(Rung.TIME, Rung.PILL, Rung.OPERATOR).contains(proof.rung()))
+                .filter(proof -> Set.of(FencingMethod.TIME, FencingMethod.PILL, FencingMethod.OPERATOR)
+                        .contains(proof.rung()))
                 .isPresent();
         return entry.gone()
                 || hasEnded
@@ -76,7 +77,7 @@ class PowerIntentProperties {
     private static RecordChange wish(CellRecord record, SplittableRandom random) {
         HostId host = record.members().get(random.nextInt(3));
         HostId other = record.members().get(random.nextInt(3));
-        Incarnation life = record.host(host).orElseThrow().incarnation();
+        Incarnation incarnation = record.host(host).orElseThrow().incarnation();
         Incarnation others = record.host(other).orElseThrow().incarnation();
         Optional<Claim> open = record.claims().stream().filter(Claim::isOpen).findAny();
         Claim claim = open.orElse(new Claim(
@@ -84,7 +85,7 @@ class PowerIntentProperties {
                 other,
                 others,
                 host,
-                life,
+                incarnation,
                 ClaimStage.CLAIMED,
                 Optional.empty()));
         boolean own = random.nextInt(3) > 0;
@@ -93,10 +94,10 @@ class PowerIntentProperties {
                 ? claim.claimerIncarnation()
                 : record.host(by).orElseThrow().incarnation();
         return switch (random.nextInt(8)) {
-            case 0, 1 -> new RecordChange.OpenClaim(other, others, host, life, Set.of(), 100);
+            case 0, 1 -> new RecordChange.OpenClaim(other, others, host, incarnation, Set.of(), 100);
             case 2, 3 -> new RecordChange.IntendPower(claim.token(), by, with);
             case 4 -> new RecordChange.AbandonPower(claim.token(), by, with);
-            case 5 -> new RecordChange.TakeOver(claim.token(), claim.claimer(), host, life);
+            case 5 -> new RecordChange.TakeOver(claim.token(), claim.claimer(), host, incarnation);
             case 6 ->
                 new RecordChange.Prove(
                         claim.token(),
@@ -104,16 +105,18 @@ class PowerIntentProperties {
                         with,
                         record.epoch(),
                         new Proof(
-                                RUNGS[random.nextInt(RUNGS.length)], ProofLevel.values()[random.nextInt(2)], "drawn"));
+                                METHODS[random.nextInt(METHODS.length)],
+                                ProofLevel.values()[random.nextInt(2)],
+                                "drawn"));
             default ->
                 random.nextBoolean()
                         ? new RecordChange.Withdraw(claim.token(), host, false)
                         : new RecordChange.Join(
                                 host,
                                 new Incarnation(
-                                        life.counter() + 1,
+                                        incarnation.counter() + 1,
                                         random.nextBoolean()
-                                                ? life.bootId()
+                                                ? incarnation.bootId()
                                                 : new java.util.UUID(0, random.nextLong())));
         };
     }

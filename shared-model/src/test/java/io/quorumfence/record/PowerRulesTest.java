@@ -4,15 +4,15 @@ import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
 import static io.quorumfence.record.Story.NO_LIMIT;
-import static io.quorumfence.record.Story.life;
+import static io.quorumfence.record.Story.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -21,21 +21,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A claims B and intends to switch it off; C would go on in A's place. */
 class PowerRulesTest {
-    private static RecordChange.OpenProven openProven(HostId suspect, HostId claimer, int stormLimit, Rung rung) {
+    private static RecordChange.OpenProven openProven(
+            HostId suspect, HostId claimer, int stormLimit, FencingMethod method) {
         return new RecordChange.OpenProven(
-                new RecordChange.OpenClaim(suspect, life(1, 1), claimer, life(1, 1), Set.of(), stormLimit),
-                new Proof(rung, ProofLevel.HOST_GONE, "off"));
+                new RecordChange.OpenClaim(
+                        suspect, incarnation(1, 1), claimer, incarnation(1, 1), Set.of(), stormLimit),
+                new Proof(method, ProofLevel.HOST_GONE, "off"));
     }
 
     @Test
     void aClaimWithItsProofIsOneVersionOfWhatTwoChangesWouldWrite() {
         Story story = Story.ofJoined(3);
         CellRecord before = story.record();
-        RecordChange.OpenProven change = openProven(C, A, 1, Rung.POWER);
+        RecordChange.OpenProven change = openProven(C, A, 1, FencingMethod.POWER);
         CellRecord together = Story.from(before).then(change).record();
         CellRecord claimed = story.then(change.claim()).record();
         story.then(new RecordChange.Prove(
-                claimed.claims().get(0).token(), A, life(1, 1), claimed.epoch(), change.proof()));
+                claimed.claims().get(0).token(), A, incarnation(1, 1), claimed.epoch(), change.proof()));
 
         assertThat(together).isEqualTo(story.record().withVersion(before.version() + 1));
         assertThat(change.applyTo(together)).isInstanceOf(ChangeResult.Already.class);
@@ -43,14 +45,15 @@ class PowerRulesTest {
 
     @Test
     void aClaimWithItsProofPassesNoRuleOfAClaim() {
-        CellRecord claimed =
-                Story.ofJoined(3).then(openProven(C, A, 1, Rung.POWER).claim()).record();
+        CellRecord claimed = Story.ofJoined(3)
+                .then(openProven(C, A, 1, FencingMethod.POWER).claim())
+                .record();
 
         assertThat(List.of(
-                        openProven(C, B, 9, Rung.POWER),
-                        openProven(A, C, 9, Rung.POWER),
-                        openProven(B, A, 1, Rung.POWER),
-                        openProven(B, A, 9, Rung.TIME)))
+                        openProven(C, B, 9, FencingMethod.POWER),
+                        openProven(A, C, 9, FencingMethod.POWER),
+                        openProven(B, A, 1, FencingMethod.POWER),
+                        openProven(B, A, 9, FencingMethod.TIME)))
                 .allSatisfy(change -> assertThat(change.applyTo(claimed)).isInstanceOf(ChangeResult.Rejected.class));
     }
 
@@ -68,7 +71,7 @@ class PowerRulesTest {
     void anIntentIsTheClaimersAlone() {
         cell.then(cell.claim(A, B));
 
-        assertThat(cell.result(new RecordChange.IntendPower(cell.lastClaim().token(), C, life(1, 1))))
+        assertThat(cell.result(new RecordChange.IntendPower(cell.lastClaim().token(), C, incarnation(1, 1))))
                 .isEqualTo("claim-closed");
         cell.then(cell.intend());
         assertThat(stage()).isEqualTo(ClaimStage.POWER_INTENT);
@@ -90,7 +93,7 @@ class PowerRulesTest {
         cell.then(cell.claim(A, B));
         RecordChange intend = cell.intend();
 
-        cell.then(new RecordChange.Join(B, life(2, 9)));
+        cell.then(new RecordChange.Join(B, incarnation(2, 9)));
 
         assertThat(cell.result(intend)).isEqualTo("claim-closed");
     }
@@ -99,7 +102,7 @@ class PowerRulesTest {
     void aPeerProvesUnderANewClaimWhileTheIntentBarsTheSuspect() {
         Claim intent = intended().lastClaim();
         RecordChange takeOver = cell.takeOver(A, C);
-        RecordChange holdersProof = cell.prove(Rung.POWER, ProofLevel.HOST_GONE);
+        RecordChange holdersProof = cell.prove(FencingMethod.POWER, ProofLevel.HOST_GONE);
 
         cell.then(takeOver);
 
@@ -108,17 +111,17 @@ class PowerRulesTest {
         assertThat(next.claimer()).isEqualTo(C);
         assertThat(cell.result(takeOver)).isEqualTo("already");
         assertThat(cell.result(holdersProof)).isEqualTo("claim-closed");
-        Proof proof = new Proof(Rung.POWER, ProofLevel.HOST_GONE, "off");
+        Proof proof = new Proof(FencingMethod.POWER, ProofLevel.HOST_GONE, "off");
         cell.then(new RecordChange.Prove(next.token(), C, next.claimerIncarnation(), 1, proof));
         assertThat(cell.record().isOver(cell.record().host(B).orElseThrow())).isTrue();
-        cell.then(new RecordChange.Join(B, life(2, 9)));
+        cell.then(new RecordChange.Join(B, incarnation(2, 9)));
         assertThat(cell.record().claims()).contains(intent);
         assertThat(cell.record().isBarred(B)).isTrue();
     }
 
     @Test
     void anIntentOnAnEarlierIncarnationIsNotSuperseded() {
-        intended().then(new RecordChange.Join(B, life(2, 9)));
+        intended().then(new RecordChange.Join(B, incarnation(2, 9)));
 
         assertThat(cell.result(cell.takeOver(A, C))).isEqualTo("claim-closed");
     }
@@ -142,15 +145,15 @@ class PowerRulesTest {
         "SIBLING_SSH, VMS_GONE, applied",
         "SIBLING_SSH, HOST_GONE, proof-void"
     })
-    void itsHolderProvesWhatARungCan(Rung rung, ProofLevel level, String result) {
+    void itsHolderProvesWhatAMethodCan(FencingMethod method, ProofLevel level, String result) {
         intended();
 
-        assertThat(cell.result(cell.prove(rung, level))).isEqualTo(result);
+        assertThat(cell.result(cell.prove(method, level))).isEqualTo(result);
     }
 
     @Test
     void aProofByPowerTakesTheHostOutOfTheCounts() {
-        intended().then(cell.prove(Rung.POWER, ProofLevel.HOST_GONE));
+        intended().then(cell.prove(FencingMethod.POWER, ProofLevel.HOST_GONE));
 
         assertThat(cell.record().gone()).containsExactly(B);
     }
@@ -159,8 +162,8 @@ class PowerRulesTest {
     @Test
     void aProofWithoutAnIntentLeavesTheSameRecordOneVersionEarlier() {
         Story direct = Story.ofJoined(4);
-        direct.then(direct.claim(A, B)).then(direct.prove(Rung.POWER, ProofLevel.HOST_GONE));
-        intended().then(cell.prove(Rung.POWER, ProofLevel.HOST_GONE));
+        direct.then(direct.claim(A, B)).then(direct.prove(FencingMethod.POWER, ProofLevel.HOST_GONE));
+        intended().then(cell.prove(FencingMethod.POWER, ProofLevel.HOST_GONE));
 
         assertThat(direct.record().claims()).isEqualTo(cell.record().claims());
         assertThat(direct.record().hosts()).isEqualTo(cell.record().hosts());
@@ -170,7 +173,7 @@ class PowerRulesTest {
 
     @Test
     void aProofWithoutAnIntentIsRefusedAfterATakeover() {
-        RecordChange late = cell.then(cell.claim(A, B)).prove(Rung.POWER, ProofLevel.HOST_GONE);
+        RecordChange late = cell.then(cell.claim(A, B)).prove(FencingMethod.POWER, ProofLevel.HOST_GONE);
 
         cell.then(cell.takeOver(A, C));
 
@@ -179,24 +182,24 @@ class PowerRulesTest {
 
     @Test
     void aProofWithoutAnIntentLeavesAHostAloneThatHasRejoined() {
-        RecordChange late = cell.then(cell.claim(A, B)).prove(Rung.POWER, ProofLevel.HOST_GONE);
+        RecordChange late = cell.then(cell.claim(A, B)).prove(FencingMethod.POWER, ProofLevel.HOST_GONE);
 
-        cell.then(new RecordChange.Join(B, life(2, 9)));
+        cell.then(new RecordChange.Join(B, incarnation(2, 9)));
 
         assertThat(cell.result(late)).isEqualTo("already");
         assertThat(cell.record().gone()).isEmpty();
     }
 
     @Test
-    void itsHoldersNextLifeOnTheSameKernelMayAbandonItAndProveNothing() {
+    void itsHoldersNextIncarnationOnTheSameKernelMayAbandonItAndProveNothing() {
         intended();
-        RecordChange proof = cell.prove(Rung.POWER, ProofLevel.HOST_GONE);
+        RecordChange proof = cell.prove(FencingMethod.POWER, ProofLevel.HOST_GONE);
 
-        cell.then(new RecordChange.Join(A, life(2, 1)));
+        cell.then(new RecordChange.Join(A, incarnation(2, 1)));
 
         assertThat(stage()).isEqualTo(ClaimStage.POWER_INTENT);
         assertThat(cell.result(new RecordChange.Prove(
-                        cell.lastClaim().token(), A, life(2, 1), 1, ((RecordChange.Prove) proof).proof())))
+                        cell.lastClaim().token(), A, incarnation(2, 1), 1, ((RecordChange.Prove) proof).proof())))
                 .isEqualTo("claim-closed");
         cell.then(cell.abandon(A));
         assertThat(stage()).isEqualTo(ClaimStage.ABANDONED);
@@ -205,7 +208,7 @@ class PowerRulesTest {
 
     @Test
     void itsHoldersNextKernelReleasesIt() {
-        intended().then(new RecordChange.Join(A, life(2, 9)));
+        intended().then(new RecordChange.Join(A, incarnation(2, 9)));
 
         assertThat(stage()).isEqualTo(ClaimStage.ABANDONED);
         assertThat(cell.record().isBarred(B)).isFalse();
@@ -219,11 +222,11 @@ class PowerRulesTest {
         "OPERATOR, VMS_GONE, applied",
         "TIME, HOST_GONE, applied"
     })
-    void anotherAbandonsItOnlyWhenTheHolderIsGoneOrHasEnded(Rung rung, ProofLevel level, String result) {
+    void anotherAbandonsItOnlyWhenTheHolderIsGoneOrHasEnded(FencingMethod method, ProofLevel level, String result) {
         intended();
         RecordChange byC = cell.abandon(C);
 
-        cell.fence(C, A, rung, level);
+        cell.fence(C, A, method, level);
 
         assertThat(cell.result(byC)).isEqualTo(result);
     }
@@ -233,7 +236,7 @@ class PowerRulesTest {
         intended();
         RecordChange byC = cell.abandon(C);
 
-        cell.fence(C, A, Rung.PILL, ProofLevel.VMS_GONE).then(new RecordChange.Join(A, life(2, 1)));
+        cell.fence(C, A, FencingMethod.PILL, ProofLevel.VMS_GONE).then(new RecordChange.Join(A, incarnation(2, 1)));
 
         assertThat(cell.result(byC)).isEqualTo("power-intent");
     }
@@ -244,7 +247,8 @@ class PowerRulesTest {
         intended();
         RecordChange byHolder = cell.abandon(A);
         RecordChange byC = cell.abandon(C);
-        CellRecord ended = cell.fence(C, A, Rung.OPERATOR, ProofLevel.VMS_GONE).record();
+        CellRecord ended =
+                cell.fence(C, A, FencingMethod.OPERATOR, ProofLevel.VMS_GONE).record();
 
         assertThat(cell.then(byC).record())
                 .isEqualTo(Story.from(ended).then(byHolder).record());
@@ -253,7 +257,7 @@ class PowerRulesTest {
 
     @Test
     void itsSuspectsNextBootLeavesItOpenAndIsBarred() {
-        intended().then(new RecordChange.Join(B, life(2, 9)));
+        intended().then(new RecordChange.Join(B, incarnation(2, 9)));
 
         assertThat(stage()).isEqualTo(ClaimStage.POWER_INTENT);
         assertThat(cell.record().isBarred(B)).isTrue();
@@ -263,7 +267,7 @@ class PowerRulesTest {
     }
 
     @Test
-    void anAbandonedLifeIsClaimedAgainAndCountsOnceForTheStorm() {
+    void anAbandonedIncarnationIsClaimedAgainAndCountsOnceForTheStorm() {
         intended().then(cell.abandon(A));
 
         assertThat(cell.result(cell.claim(C, B, Set.of(), 1))).isEqualTo("applied");
@@ -278,6 +282,7 @@ class PowerRulesTest {
         assertThat(cell.result(cell.intend())).isEqualTo("claim-closed");
         assertThat(cell.result(cell.abandon(A))).isEqualTo("already");
         assertThat(cell.result(cell.withdraw(A))).isEqualTo("claim-closed");
-        assertThat(cell.result(cell.prove(Rung.TIME, ProofLevel.HOST_GONE))).isEqualTo("claim-closed");
+        assertThat(cell.result(cell.prove(FencingMethod.TIME, ProofLevel.HOST_GONE)))
+                .isEqualTo("claim-closed");
     }
 }

@@ -37,12 +37,12 @@ abstract class RegisterFixture {
         return register.want(storage).orElseThrow();
     }
 
-    /** The lane does what it was asked: it lands the block, then reads all. */
+    /** The worker does what it was asked: it lands the block, then reads all. */
     void answer(StorageId storage, RegisterWant want, long nowNs) {
         if (want instanceof RegisterWant.Round round) {
             blocks.put(A, Slot.of(round.block()));
         }
-        register.laneRead(storage, want.generation(), Map.copyOf(blocks), nowNs);
+        register.workerRead(storage, want.generation(), Map.copyOf(blocks), nowNs);
     }
 
     void answerBoth(long nowNs) {

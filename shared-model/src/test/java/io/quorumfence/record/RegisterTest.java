@@ -81,7 +81,7 @@ class RegisterTest extends RegisterFixture {
                 if (want instanceof RegisterWant.Round round) {
                     all.put(hosts.get(7), Slot.of(round.block()));
                 }
-                one.laneRead(storage, want.generation(), Map.copyOf(all), 0);
+                one.workerRead(storage, want.generation(), Map.copyOf(all), 0);
             });
         }
 
@@ -128,8 +128,8 @@ class RegisterTest extends RegisterFixture {
     void learnsWhatOthersDecidedWhileItCannotWriteItsVote() {
         register.submit(7, JOIN_OF_B, 0);
         answerBoth(1);
-        register.laneFailed(S1, want(S1).generation());
-        register.laneFailed(S2, want(S2).generation());
+        register.workerFailed(S1, want(S1).generation());
+        register.workerFailed(S2, want(S2).generation());
         blocks.put(B, Slot.of(BallotBlock.of(next(FIRST, JOIN_OF_B))));
 
         register.tick(2);
@@ -142,7 +142,7 @@ class RegisterTest extends RegisterFixture {
     void votesOnWhileAMajorityOfItsStoragesAnswers() {
         register.submit(7, JOIN, 0);
         answerBoth(1);
-        register.laneFailed(S1, want(S1).generation());
+        register.workerFailed(S1, want(S1).generation());
 
         register.tick(2);
 
@@ -188,7 +188,7 @@ class RegisterTest extends RegisterFixture {
     void asksAFailedStorageAgainOnTheNextTick() {
         register.read(7, 0);
         RegisterWant read = want(S1);
-        register.laneFailed(S1, read.generation());
+        register.workerFailed(S1, read.generation());
         assertThat(register.want(S1)).isEmpty();
 
         register.tick(1);
@@ -205,7 +205,7 @@ class RegisterTest extends RegisterFixture {
         answer(S2, two, 2);
         blocks.put(A, Slot.of(BallotBlock.of(FIRST)));
 
-        register.laneRead(S1, one.generation(), Map.copyOf(blocks), 2);
+        register.workerRead(S1, one.generation(), Map.copyOf(blocks), 2);
         register.tick(3);
 
         assertThat(register.dropped()).containsExactly(S1);
@@ -218,11 +218,11 @@ class RegisterTest extends RegisterFixture {
         register.submit(7, JOIN, 0);
         answerBoth(1);
         RegisterWant one = want(S1);
-        register.laneFailed(S1, one.generation());
+        register.workerFailed(S1, one.generation());
         register.tick(2);
 
         RegisterWant again = want(S1);
-        register.laneFailed(S1, again.generation());
+        register.workerFailed(S1, again.generation());
         register.tick(3);
         answer(S1, want(S1), 4);
 
@@ -234,7 +234,7 @@ class RegisterTest extends RegisterFixture {
         Register stranger = register(0, List.of(S1));
         stranger.read(7, 0);
 
-        stranger.laneRead(S1, stranger.want(S1).orElseThrow().generation(), blocks, 1);
+        stranger.workerRead(S1, stranger.want(S1).orElseThrow().generation(), blocks, 1);
 
         assertThat(stranger.knownVersion()).as("the cell may have grown").isEqualTo(1);
         assertThat(stranger.takeOutcomes()).isEmpty();
@@ -248,8 +248,8 @@ class RegisterTest extends RegisterFixture {
         Register stranger = register(1, List.of(S1, S2, S3));
         stranger.read(7, 0);
 
-        stranger.laneRead(S1, stranger.want(S1).orElseThrow().generation(), blocks, 1);
-        stranger.laneRead(S2, stranger.want(S2).orElseThrow().generation(), blocks, 1);
+        stranger.workerRead(S1, stranger.want(S1).orElseThrow().generation(), blocks, 1);
+        stranger.workerRead(S2, stranger.want(S2).orElseThrow().generation(), blocks, 1);
 
         assertThat(stranger.takeOutcomes()).isEmpty();
         assertThat(stranger.obstacle()).isPresent();
@@ -293,20 +293,5 @@ class RegisterTest extends RegisterFixture {
         answerBoth(2 + Pace.GRACE_NS);
 
         assertThat(register.takeOutcomes()).containsExactly(new RegisterOutcome.ReadDone(7, second));
-    }
-
-    @Test
-    void aCopyGoesItsOwnWay() {
-        register.submit(7, JOIN, 0);
-        answerBoth(1);
-        Register twin = register.copy();
-
-        answerBoth(2);
-        answerBoth(3);
-
-        assertThat(register.knownVersion()).isEqualTo(2);
-        assertThat(twin.knownVersion()).isEqualTo(1);
-        assertThat(twin.proposer.requests.isEmpty()).isFalse();
-        assertThat(twin.takeOutcomes()).isEmpty();
     }
 }

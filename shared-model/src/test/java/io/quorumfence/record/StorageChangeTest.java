@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StorageChangeTest {
     private static final HostId A = new HostId("a");
     private static final HostId B = new HostId("b");
-    private static final Incarnation LIFE = new Incarnation(1, new UUID(1, 1));
+    private static final Incarnation INCARNATION = new Incarnation(1, new UUID(1, 1));
     private static final StorageId HERE = new StorageId("here");
 
     private static List<StorageId> ids(String words) {
@@ -28,7 +28,7 @@ class StorageChangeTest {
 
     private static CellRecord on(String storages) {
         CellRecord first = CellRecord.first(new CellId("c"), List.of(A, B), ids(storages));
-        return after(new RecordChange.Join(B, LIFE), after(new RecordChange.Join(A, LIFE), first));
+        return after(new RecordChange.Join(B, INCARNATION), after(new RecordChange.Join(A, INCARNATION), first));
     }
 
     private static CellRecord after(RecordChange change, CellRecord record) {
@@ -75,7 +75,7 @@ class StorageChangeTest {
     void noClaimIsFoldedInBehindTheClosing() {
         Requests requests = new Requests();
         requests.change(1, close("s2"));
-        requests.change(2, new RecordChange.OpenClaim(B, LIFE, A, LIFE, Set.of(), 2));
+        requests.change(2, new RecordChange.OpenClaim(B, INCARNATION, A, INCARNATION, Set.of(), 2));
 
         CellRecord next = requests.fold(on("s1"), BlockRoom.unknown(block -> 0)).orElseThrow();
 
@@ -89,7 +89,7 @@ class StorageChangeTest {
         CellRecord closed = after(close("s2"), on("s1"));
         MailEntry seal = StorageSeal.mail(closed, A, B);
 
-        assertThat(seal.binds(LIFE)).isTrue();
+        assertThat(seal.binds(INCARNATION)).isTrue();
         assertThat(seal.recordVersion()).isEqualTo(StorageRules.opened(closed).version());
         assertThat(seal.token().value()).isEqualTo(on("s1").nextNumber()).isLessThan(closed.nextNumber());
     }

@@ -3,12 +3,12 @@ package io.quorumfence.record;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import java.util.List;
@@ -30,10 +30,10 @@ final class Story {
         this.record = record;
     }
 
-    /** A cell of so many hosts, named h1, h2 and so on; each has joined as life 1 of boot 1. */
+    /** A cell of so many hosts, named h1, h2 and so on; each has joined as incarnation 1 of boot 1. */
     static Story ofJoined(int hosts) {
         Story story = ofNobody(hosts);
-        story.record.members().forEach(host -> story.then(new RecordChange.Join(host, life(1, 1))));
+        story.record.members().forEach(host -> story.then(new RecordChange.Join(host, incarnation(1, 1))));
         return story;
     }
 
@@ -49,7 +49,7 @@ final class Story {
         return new Story(record);
     }
 
-    static Incarnation life(long counter, long boot) {
+    static Incarnation incarnation(long counter, long boot) {
         return new Incarnation(counter, new UUID(0, boot));
     }
 
@@ -76,7 +76,7 @@ final class Story {
         return result instanceof ChangeResult.Already ? "already" : "applied";
     }
 
-    private Incarnation lifeOf(HostId host) {
+    private Incarnation incarnationOf(HostId host) {
         return record.host(host).orElseThrow().incarnation();
     }
 
@@ -85,7 +85,8 @@ final class Story {
     }
 
     RecordChange.OpenClaim claim(HostId claimer, HostId suspect, Set<FenceToken> aged, int limit) {
-        return new RecordChange.OpenClaim(suspect, lifeOf(suspect), claimer, lifeOf(claimer), aged, limit);
+        return new RecordChange.OpenClaim(
+                suspect, incarnationOf(suspect), claimer, incarnationOf(claimer), aged, limit);
     }
 
     /** One member of a joined cell claims another. */
@@ -105,14 +106,14 @@ final class Story {
         return record.claims().get(record.claims().size() - 1);
     }
 
-    RecordChange.Prove prove(Rung rung, ProofLevel level) {
+    RecordChange.Prove prove(FencingMethod method, ProofLevel level) {
         Claim claim = lastClaim();
         return new RecordChange.Prove(
                 claim.token(),
                 claim.claimer(),
                 claim.claimerIncarnation(),
                 record.epoch(),
-                new Proof(rung, level, "seen in a test"));
+                new Proof(method, level, "seen in a test"));
     }
 
     RecordChange.Withdraw withdraw(HostId by) {
@@ -125,15 +126,15 @@ final class Story {
     }
 
     RecordChange.AbandonPower abandon(HostId by) {
-        return new RecordChange.AbandonPower(lastClaim().token(), by, lifeOf(by));
+        return new RecordChange.AbandonPower(lastClaim().token(), by, incarnationOf(by));
     }
 
     RecordChange.TakeOver takeOver(HostId from, HostId by) {
-        return new RecordChange.TakeOver(lastClaim().token(), from, by, lifeOf(by));
+        return new RecordChange.TakeOver(lastClaim().token(), from, by, incarnationOf(by));
     }
 
     RecordChange.GrantPermit grantBySaying(String request, HostId last, HostId destination) {
-        PermitBasis word = new PermitBasis.HostSays(last, lifeOf(last), Rung.HOST_SAYS);
+        PermitBasis word = new PermitBasis.HostSays(last, incarnationOf(last), FencingMethod.HOST_SAYS);
         return new RecordChange.GrantPermit(request, VM, last, destination, word, 1_000);
     }
 
@@ -162,8 +163,8 @@ final class Story {
     }
 
     /** Claims a host and proves it. */
-    Story fence(HostId claimer, HostId suspect, Rung rung, ProofLevel level) {
+    Story fence(HostId claimer, HostId suspect, FencingMethod method, ProofLevel level) {
         then(claim(claimer, suspect));
-        return then(prove(rung, level));
+        return then(prove(method, level));
     }
 }

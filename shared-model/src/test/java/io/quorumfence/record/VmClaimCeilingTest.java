@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.wire.Layout;
@@ -72,7 +72,7 @@ class VmClaimCeilingTest {
                     members.get(0),
                     new Incarnation(1, new UUID(3, 0)),
                     PermitStage.GRANTED,
-                    Rung.TIME,
+                    FencingMethod.TIME,
                     Optional.of(new FenceToken(9000)),
                     60_000));
         }
@@ -109,7 +109,7 @@ class VmClaimCeilingTest {
                             members.get(1),
                             members.get(0),
                             new PermitBasis.HostSays(
-                                    members.get(1), new Incarnation(1, new UUID(3, 1)), Rung.HOST_SAYS),
+                                    members.get(1), new Incarnation(1, new UUID(3, 1)), FencingMethod.HOST_SAYS),
                             60_000));
             if (!room.takes(record, next)) {
                 break;

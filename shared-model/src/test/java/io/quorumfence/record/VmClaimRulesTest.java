@@ -4,32 +4,32 @@ import static io.quorumfence.record.Story.A;
 import static io.quorumfence.record.Story.B;
 import static io.quorumfence.record.Story.C;
 import static io.quorumfence.record.Story.VM;
-import static io.quorumfence.record.Story.life;
+import static io.quorumfence.record.Story.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import org.junit.jupiter.api.Test;
 
 class VmClaimRulesTest {
-    private static final Incarnation LIFE = life(1, 1);
+    private static final Incarnation INCARNATION = incarnation(1, 1);
 
     private final Story cell = Story.ofJoined(3);
 
     private static RecordChange start(String name, HostId host) {
-        return start(name, host, LIFE);
+        return start(name, host, INCARNATION);
     }
 
-    private static RecordChange start(String name, HostId host, Incarnation life) {
-        return new RecordChange.TakeClaim(Permit.START_CLAIM + name, VM, host, life);
+    private static RecordChange start(String name, HostId host, Incarnation incarnation) {
+        return new RecordChange.TakeClaim(Permit.START_CLAIM + name, VM, host, incarnation);
     }
 
     private static RecordChange running(String name, HostId host) {
-        return new RecordChange.TakeClaim(Permit.RUN_CLAIM + name, VM, host, LIFE);
+        return new RecordChange.TakeClaim(Permit.RUN_CLAIM + name, VM, host, INCARNATION);
     }
 
     @Test
@@ -37,7 +37,7 @@ class VmClaimRulesTest {
         cell.then(start("1", A));
 
         Permit claim = cell.lastPermit();
-        assertThat(claim.isHeldBy(A, LIFE)).isTrue();
+        assertThat(claim.isHeldBy(A, INCARNATION)).isTrue();
         assertThat(claim.isStartClaim()).isTrue();
         assertThat(cell.result(start("1", A))).isEqualTo("already");
     }
@@ -88,22 +88,22 @@ class VmClaimRulesTest {
         cell.then(cell.claim(B, A));
         assertThat(cell.result(start("1", A))).isEqualTo("boot-barrier");
 
-        cell.then(cell.prove(Rung.SIBLING_SSH, ProofLevel.VMS_GONE));
+        cell.then(cell.prove(FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE));
         assertThat(cell.result(start("1", A))).isEqualTo("boot-barrier");
     }
 
     @Test
-    void anotherLifeClaimsNothing() {
-        cell.then(new RecordChange.Join(A, life(2, 2)));
+    void anotherIncarnationClaimsNothing() {
+        cell.then(new RecordChange.Join(A, incarnation(2, 2)));
 
         assertThat(cell.result(start("1", A))).isEqualTo("stale-incarnation");
-        assertThat(cell.result(start("1", A, life(2, 2)))).isEqualTo("applied");
+        assertThat(cell.result(start("1", A, incarnation(2, 2)))).isEqualTo("applied");
     }
 
     @Test
     void aProofOnItsHostReleasesTheVm() {
         cell.then(start("1", B));
-        cell.fence(A, B, Rung.SIBLING_SSH, ProofLevel.VMS_GONE).then(cell.grantByClaim("r1", B, C));
+        cell.fence(A, B, FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE).then(cell.grantByClaim("r1", B, C));
 
         assertThat(cell.record().openPermits(VM))
                 .singleElement()
@@ -112,7 +112,7 @@ class VmClaimRulesTest {
 
     @Test
     void aNewBootEndsIt() {
-        cell.then(start("1", A)).then(new RecordChange.Join(A, life(2, 2)));
+        cell.then(start("1", A)).then(new RecordChange.Join(A, incarnation(2, 2)));
 
         assertThat(cell.lastPermit().stage()).isEqualTo(PermitStage.ENDED);
         assertThat(cell.result(start("2", B))).isEqualTo("applied");

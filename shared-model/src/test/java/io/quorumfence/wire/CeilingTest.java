@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.Ballot;
 import io.quorumfence.record.BallotBlock;
@@ -58,7 +58,7 @@ class CeilingTest {
         List<HostId> members = IntStream.range(100, 100 + hosts)
                 .mapToObj(i -> new HostId("kvm-" + i))
                 .toList();
-        Incarnation life = new Incarnation(1000, uuid(0));
+        Incarnation incarnation = new Incarnation(1000, uuid(0));
         Map<HostId, HostEntry> entries = members.stream()
                 .collect(Collectors.toMap(
                         Function.identity(),
@@ -75,9 +75,9 @@ class CeilingTest {
                         .mapToObj(i -> new Claim(
                                 new FenceToken(10_000 + i),
                                 members.get(1),
-                                life,
+                                incarnation,
                                 members.get(2),
-                                life,
+                                incarnation,
                                 ClaimStage.CLAIMED,
                                 Optional.empty()))
                         .toList(),
@@ -88,9 +88,9 @@ class CeilingTest {
                                 new VmId(uuid(-i)),
                                 members.get(1),
                                 members.get(2),
-                                life,
+                                incarnation,
                                 PermitStage.GRANTED,
-                                Rung.TIME,
+                                FencingMethod.TIME,
                                 Optional.of(new FenceToken(10_000)),
                                 60_000))
                         .toList(),

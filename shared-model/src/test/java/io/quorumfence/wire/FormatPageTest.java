@@ -9,6 +9,7 @@ import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.Exemption;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -16,7 +17,6 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.BeatMarks;
@@ -216,7 +216,7 @@ class FormatPageTest {
                 A,
                 ofA,
                 ClaimStage.PROVEN,
-                Optional.of(new Proof(Rung.TIME, ProofLevel.HOST_GONE, "silent")));
+                Optional.of(new Proof(FencingMethod.TIME, ProofLevel.HOST_GONE, "silent")));
         CellRecord decided = new CellRecord(
                 Samples.CELL,
                 5,
@@ -236,7 +236,7 @@ class FormatPageTest {
                 A,
                 ofA,
                 PermitStage.GRANTED,
-                Rung.TIME,
+                FencingMethod.TIME,
                 Optional.of(claim.token()),
                 60_000);
         CellRecord next = new CellRecord(

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Test;
 class RecordFormatTest {
     private static final HostId A = new HostId("a");
     private static final VmId VM = new VmId(new UUID(3, 4));
-    private static final Incarnation LIFE = new Incarnation(1, new UUID(5, 6));
+    private static final Incarnation INCARNATION = new Incarnation(1, new UUID(5, 6));
     private static final BallotCodec CODEC = new BallotCodec();
 
     private final CellRecord plain = applied(
             CellRecord.first(new CellId("cell"), List.of(A, new HostId("b")), List.of(new StorageId("s"))),
-            new RecordChange.Join(A, LIFE));
+            new RecordChange.Join(A, INCARNATION));
     private final CellRecord ignored = applied(plain, new RecordChange.IgnoreVm(VM, "jane", "a scratch VM"));
     private final CellRecord leaving = applied(ignored, new RecordChange.ProtectVm(VM));
     private final CellRecord removed = applied(plain, new RecordChange.RemoveHost(new HostId("b"), false));
@@ -62,7 +62,7 @@ class RecordFormatTest {
                 assertThat(read(written(block))).isEqualTo(block);
             }
         }
-        assertThat(RecordImage.read(RecordImage.write(leaving, LIFE.bootId()), LIFE.bootId()))
+        assertThat(RecordImage.read(RecordImage.write(leaving, INCARNATION.bootId()), INCARNATION.bootId()))
                 .contains(leaving);
     }
 

@@ -7,6 +7,7 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
@@ -19,7 +20,6 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.Terms;
@@ -83,7 +83,7 @@ final class Samples {
         return new UUID(random.nextLong(), random.nextLong());
     }
 
-    private Incarnation life() {
+    private Incarnation incarnation() {
         return new Incarnation(1 + number() / 2, uuid());
     }
 
@@ -105,7 +105,7 @@ final class Samples {
         boolean obeys = phase == HostPhase.LATCHED && random.nextBoolean();
         return new Beat(
                 host,
-                life(),
+                incarnation(),
                 phase,
                 number(),
                 number(),
@@ -125,7 +125,7 @@ final class Samples {
         return new AckRequest(
                 host(below(16)),
                 host(below(16)),
-                life(),
+                incarnation(),
                 oneOf(HostPhase.values()),
                 number(),
                 random.nextLong(),
@@ -151,7 +151,7 @@ final class Samples {
                 new PeerMessage.Vote(from, to, number(), host(below(16)), token, oneOf(Opinion.values()), number());
             case 2 ->
                 new PeerMessage.Count(from, to, number(), below(100), number(), List.of(true, below(2) == 0, false));
-            default -> new PeerMessage.JoinRequest(from, to, life(), number(), below(100));
+            default -> new PeerMessage.JoinRequest(from, to, incarnation(), number(), below(100));
         };
     }
 
@@ -171,14 +171,15 @@ final class Samples {
     Claim claim(List<HostId> members) {
         ClaimStage stage = oneOf(ClaimStage.values());
         Optional<Proof> proof = stage == ClaimStage.PROVEN
-                ? Optional.of(new Proof(oneOf(Rung.values()), oneOf(ProofLevel.values()), "é".repeat(below(200))))
+                ? Optional.of(
+                        new Proof(oneOf(FencingMethod.values()), oneOf(ProofLevel.values()), "é".repeat(below(200))))
                 : Optional.empty();
         return new Claim(
                 new FenceToken(1 + number() / 2),
                 members.get(below(members.size())),
-                life(),
+                incarnation(),
                 members.get(below(members.size())),
-                life(),
+                incarnation(),
                 stage,
                 proof);
     }
@@ -197,9 +198,9 @@ final class Samples {
                 new VmId(uuid()),
                 members.get(below(members.size())),
                 members.get(below(members.size())),
-                life(),
+                incarnation(),
                 oneOf(PermitStage.values()),
-                oneOf(Rung.values()),
+                oneOf(FencingMethod.values()),
                 claim,
                 number());
     }
@@ -208,7 +209,7 @@ final class Samples {
         List<HostId> members = IntStream.range(0, hosts).mapToObj(Samples::host).toList();
         Map<HostId, HostEntry> entries = members.stream()
                 .filter(member -> random.nextBoolean())
-                .collect(Collectors.toMap(h -> h, h -> new HostEntry(h, life(), random.nextBoolean())));
+                .collect(Collectors.toMap(h -> h, h -> new HostEntry(h, incarnation(), random.nextBoolean())));
         Set<HostId> gone =
                 members.stream().filter(member -> random.nextBoolean()).collect(Collectors.toSet());
         return new CellRecord(

@@ -44,6 +44,11 @@ class YamlSectionTest {
     }
 
     @Test
+    void refusesAFileOfMoreThanOneMiBBeforeItScansIt() {
+        assertThatThrownBy(() -> duration("1s\nx-a: " + "a".repeat(1 << 20))).hasMessageContaining("limit of 1 MiB");
+    }
+
+    @Test
     void oneAnchorServesAllHostsOfALargeCell() {
         String text = "x-a: &a {port: 22}\nhosts:\n" + "  - {<<: *a}\n".repeat(64);
         var ports = read(text, top -> top.list("hosts", host -> host.number("port", 1, 1, 99)));

@@ -3,7 +3,10 @@ package io.quorumfence.coordinator.access;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.regex.Pattern;
 
-/** Recognises changes that a browser sends on behalf of another site. Other clients send neither header. */
+/**
+ * Recognises changes that a browser sends on behalf of another site, so that the API refuses them and no foreign page
+ * can act for an operator. Other clients send neither {@code Sec-Fetch-Site} nor {@code Origin}.
+ */
 public final class BrowserOrigin {
     private static final Pattern ADDRESS = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-f:.]+])(:[0-9]+)?");
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** One token bucket for each key, with a burst of ten seconds' worth. Belongs to one event loop. */
+/** Keeps any one caller from flooding the REST API, with a burst of ten seconds' worth. Belongs to one event loop. */
 public final class RateLimit {
     private static final int KEYS_MAX = 4_096;
     private static final long BURST_S = 10;

@@ -7,9 +7,9 @@ import io.quorumfence.coordinator.access.PeerTokens;
 import io.quorumfence.coordinator.access.RateLimit;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.RouteRoles;
-import io.quorumfence.coordinator.store.AuditLog;
-import io.quorumfence.coordinator.view.Peer;
-import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.protocol.Peer;
+import io.quorumfence.coordinator.protocol.Receipts;
 import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -44,7 +44,7 @@ public final class AccessControl {
     private final RateLimit failures = new RateLimit(FAILURES_PER_SECOND);
     private final SimpleAuthenticationHandler authentication;
 
-    public AccessControl(AccessConfig config, boolean onLoopback, ApiDocument document, AuditLog log) {
+    public AccessControl(AccessConfig config, boolean onLoopback, ApiDocument document, History log) {
         this.config = config;
         networkWarnings = onLoopback ? List.of() : config.networkWarnings();
         roles = new RouteRoles(new JsonObject(document.json()));
@@ -67,11 +67,9 @@ public final class AccessControl {
         router.errorHandler(401, this::refuseUnknown);
         router.get("/v1/whoami").handler(this::whoami);
         router.get("/v1/peer")
-                .handler(request -> Reply.json(
-                                200,
-                                new Peer.Identity(
-                                        peers().ownHash(), peers().revoked().all()))
-                        .send(request));
+                .handler(request -> Reply.ok(
+                        request,
+                        new Peer.Identity(peers().ownHash(), peers().revoked().all())));
         router.get("/v1/audit").handler(audit::list);
         return router;
     }
@@ -162,8 +160,7 @@ public final class AccessControl {
     private void whoami(RoutingContext request) {
         User user = request.user();
         Role role = user == null ? config.anonymous() : role(user);
-        Reply.json(200, new Receipts.Caller(Callers.name(request).orElse(null), role.word()))
-                .send(request);
+        Reply.ok(request, new Receipts.Caller(Callers.name(request).orElse(null), role.word()));
     }
 
     private static Role role(User user) {

@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** The OpenAPI contract as it is shipped, and the same as JSON. Read once, at start. */
+/** The OpenAPI contract, which clients download and from which each route takes its role. Read once, at start. */
 public record ApiDocument(String yaml, String json) {
     /** Reads the contract out of the jar; blocks. */
     public static ApiDocument load() {

@@ -1,9 +1,9 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.access.Role;
-import io.quorumfence.coordinator.render.ApiReader;
-import io.quorumfence.coordinator.store.AuditLog;
-import io.quorumfence.coordinator.view.Audit;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.protocol.Audit;
+import io.quorumfence.coordinator.protocol.json.ApiReader;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class AuditTrail {
     private static final int TEXT_MAX = 200;
 
-    private final AuditLog log;
+    private final History log;
 
-    AuditTrail(AuditLog log) {
+    AuditTrail(History log) {
         this.log = log;
     }
 
@@ -29,7 +29,7 @@ final class AuditTrail {
             JsonObject body = needed == Role.OPERATE ? body(request) : new JsonObject();
             Optional<String> name = Callers.name(request);
             String created = request.response().headers().get("Location");
-            log.add(new AuditLog.Call(
+            log.add(new History.Call(
                     Instant.now(),
                     name.orElseGet(() -> line(body.getValue("by"))),
                     name.isPresent(),
@@ -44,7 +44,7 @@ final class AuditTrail {
 
     void list(RoutingContext request) {
         String role = request.queryParams().get("role");
-        HistoryPage.serve(
+        HistoryApi.page(
                 request,
                 limit -> log.calls(role == null ? null : Role.of(role).word(), limit)
                         .map(rows -> new Audit(rows.stream()

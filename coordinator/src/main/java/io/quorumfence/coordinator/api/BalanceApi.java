@@ -1,12 +1,12 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.condition.PlannedVms;
-import io.quorumfence.coordinator.core.recovery.BalancePlan;
-import io.quorumfence.coordinator.core.recovery.CellFacts;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.protocol.Balance;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.view.Balance;
+import io.quorumfence.coordinator.recovery.core.plan.BalancePlan;
+import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
+import io.quorumfence.coordinator.status.core.PlannedVms;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.recovery.Catalog;
 import io.vertx.core.Future;
@@ -26,22 +26,20 @@ final class BalanceApi {
         this.gate = gate;
     }
 
-    void plan(RoutingContext request, CellView view, RecoveryLoop loop) {
-        CellId cell = view.state().cell();
+    void plan(RoutingContext request, CellView view, RecoveryLoop loop) throws Refused {
+        CellId cell = view.cell();
         CellFacts facts = CellFacts.of(view).orElseThrow();
         Optional<String> obstacle = loop.planner().balanceObstacle(facts, gate.nowNs());
         if (obstacle.isPresent()) {
-            RecoveryApi.notMigrated(obstacle.get()).send(request);
-            return;
+            throw RecoveryApi.notMigrated(obstacle.get());
         }
         planning.values().removeIf(Future::isComplete);
         planning.computeIfAbsent(
                         cell,
                         any -> request.vertx()
                                 .executeBlocking(loop.planner().planBalance(facts, gate.nowNs())::get, false))
-                .onSuccess(
-                        plan -> Reply.json(200, view(cell, plan, loop.planner().catalog()))
-                                .send(request))
+                .onSuccess(plan ->
+                        Reply.ok(request, view(cell, plan, loop.planner().catalog())))
                 .onFailure(request::fail);
     }
 

@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.protocol.Requests;
 import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.Size;
 import java.util.LinkedHashMap;
@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
 record BatchBody(
         @Size(max = Requests.VMS_MAX, of = "start requests") List<Map<String, @Nullable Object>> requests,
         @JsonProperty("wait") @Nullable String waitFor) {
-    List<StartRequestBody> starts(Names names) throws BadBody {
+    List<StartRequestBody> starts(Names names) throws Refused {
         Map<String, StartRequestBody> byId = new LinkedHashMap<>();
         try {
             for (Map<String, @Nullable Object> item : requests) {
                 if (item.containsKey("wait")) {
-                    throw new BadBody("must be an object without a wait of its own");
+                    throw new Refused("must be an object without a wait of its own");
                 }
                 var one = StartRequestBody.of(Bodies.bind(Messages.tree(item), Requests.Start.class), names);
                 if (byId.putIfAbsent(one.requestId(), one) != null) {
-                    throw new BadBody("request id " + one.requestId() + " comes twice");
+                    throw new Refused("request id " + one.requestId() + " comes twice");
                 }
             }
-        } catch (BadBody e) {
-            throw new BadBody("requests[" + byId.size() + "]: " + e.getMessage());
+        } catch (Refused e) {
+            throw new Refused("requests[" + byId.size() + "]: " + e.getMessage());
         }
         return List.copyOf(byId.values());
     }

@@ -19,7 +19,7 @@ final class Callers {
     }
 
     /** Who makes a change: the authenticated caller, and only without authentication the body's {@code by}. */
-    static String by(RoutingContext request, @Nullable String given) throws BadBody {
+    static String by(RoutingContext request, @Nullable String given) throws Refused {
         Optional<String> name = name(request);
         if (name.isEmpty()) {
             return Bodies.line("by", given);

@@ -1,10 +1,10 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.shutdown.CellShutdownCalls;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.protocol.Stopping;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
-import io.quorumfence.coordinator.view.Stopping;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.recovery.core.shutdown.CellShutdownCalls;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.StopCalls.CellOrder;
@@ -23,10 +23,10 @@ final class CellShutdownApi {
     private CellShutdownApi() {}
 
     static void showCell(RoutingContext request, CellView view, RecoveryLoop loop) {
-        Reply.json(200, new CellShutdownCalls(view, loop.planner()).show()).send(request);
+        Reply.ok(request, new CellShutdownCalls(view, loop.planner()).show());
     }
 
-    static void shutDownCell(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
+    static void shutDownCell(RoutingContext request, CellView view, RecoveryLoop loop) throws Refused {
         Stopping.TimedRequest body = Bodies.read(request, Stopping.TimedRequest.class);
         carryOut(
                 request,
@@ -36,7 +36,7 @@ final class CellShutdownApi {
                         .order(IntentApi.deadlineMs(body), by(request, body.by()), System.currentTimeMillis()));
     }
 
-    static void cancel(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
+    static void cancel(RoutingContext request, CellView view, RecoveryLoop loop) throws Refused {
         String by =
                 by(request, Bodies.read(request, Stopping.PlainRequest.class).by());
         carryOut(
@@ -46,7 +46,7 @@ final class CellShutdownApi {
                 new CellShutdownCalls(view, loop.planner()).cancel(by, System.currentTimeMillis()));
     }
 
-    private static String by(RoutingContext request, @Nullable String named) throws BadBody {
+    private static String by(RoutingContext request, @Nullable String named) throws Refused {
         return Callers.by(request, Objects.requireNonNullElse(named, "unknown"));
     }
 

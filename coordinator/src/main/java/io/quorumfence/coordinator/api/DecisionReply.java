@@ -1,32 +1,43 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.CellState;
-import io.quorumfence.coordinator.core.Reason;
-import io.quorumfence.coordinator.core.RecoveryRaces;
-import io.quorumfence.coordinator.core.Stage.Closed;
-import io.quorumfence.coordinator.core.StartQuestion;
-import io.quorumfence.coordinator.core.StartQueue;
-import io.quorumfence.coordinator.core.StartRequest;
-import io.quorumfence.coordinator.core.Verdict;
-import io.quorumfence.coordinator.core.Verdict.Allow;
-import io.quorumfence.coordinator.core.Verdict.Pending;
-import io.quorumfence.coordinator.core.Verdict.Refuse;
-import io.quorumfence.coordinator.core.VmRefs;
-import io.quorumfence.coordinator.core.status.RecordView.PermitView;
-import io.quorumfence.coordinator.render.VerdictViews;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.view.Problem;
-import io.quorumfence.coordinator.view.StartAnswer;
+import io.quorumfence.coordinator.cell.core.CellState;
+import io.quorumfence.coordinator.cell.core.Reason;
+import io.quorumfence.coordinator.cell.core.StartQuestion;
+import io.quorumfence.coordinator.cell.core.VmRefs;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.TurnedAway;
+import io.quorumfence.coordinator.gate.VerdictViews;
+import io.quorumfence.coordinator.gate.core.RecoveryRaces;
+import io.quorumfence.coordinator.gate.core.Stage.Closed;
+import io.quorumfence.coordinator.gate.core.StartQueue;
+import io.quorumfence.coordinator.gate.core.StartRequest;
+import io.quorumfence.coordinator.gate.core.Verdict;
+import io.quorumfence.coordinator.gate.core.Verdict.Allow;
+import io.quorumfence.coordinator.gate.core.Verdict.Pending;
+import io.quorumfence.coordinator.gate.core.Verdict.Refuse;
+import io.quorumfence.coordinator.protocol.BatchAnswer;
+import io.quorumfence.coordinator.protocol.Outcome;
+import io.quorumfence.coordinator.protocol.Problem;
+import io.quorumfence.coordinator.protocol.StartAnswer;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.VmNames;
+import io.quorumfence.wire.api.RecordMessage.PermitView;
+import io.vertx.core.Future;
+import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /**
- * A request's answer as HTTP has it: 201 or 200 with the permit, 409 with the reason, 202 with what is awaited. A
- * caller that looks at the status alone never takes anything but an ALLOW for one.
+ * Words the verdict on a start request as HTTP: 201 or 200 with the permit, 409 with the reason, 202 with what is
+ * awaited. A caller that reads only the status therefore mistakes no other verdict for an ALLOW.
  */
 final class DecisionReply {
     private static final long NS_PER_MS = 1_000_000;
+    private static final int MULTI_STATUS = 207;
 
     private final GateLoop gate;
     private final VmNames names;
@@ -154,5 +165,45 @@ final class DecisionReply {
     private long expiresInMs(StartRequest request, Allow allow) {
         long closedNs = request.askedNs() + (request.stage() instanceof Closed closed ? closed.tookNs() : 0);
         return Math.max(0, allow.ttlMs() - (gate.nowNs() - closedNs) / NS_PER_MS);
+    }
+
+    /**
+     * Asks for many starts, and answers when each has its verdict or the wait is over. The status is 207, so that a
+     * caller who looks at it alone takes it for no ALLOW. Each result has the status that it would have had alone.
+     *
+     * @param answer makes the body of the counts and the results
+     */
+    void askAll(
+            RoutingContext request,
+            List<String> ids,
+            List<StartQuestion> questions,
+            long waitMs,
+            BiFunction<Map<String, Integer>, List<BatchAnswer.Result>, BatchAnswer> answer) {
+        List<Future<StartRequest>> answers = gate.askAll(ids, questions, waitMs);
+        Future.join(answers).onComplete(all -> {
+            List<BatchAnswer.Result> results = new ArrayList<>();
+            Map<String, Integer> counts = new TreeMap<>();
+            for (int i = 0; i < ids.size(); i++) {
+                BatchAnswer.Result result = one(ids.get(i), answers.get(i));
+                counts.merge(
+                        result.answer() instanceof StartAnswer judged ? judged.verdict() : "NOT-ASKED",
+                        1,
+                        Integer::sum);
+                results.add(result);
+            }
+            Reply.json(MULTI_STATUS, answer.apply(counts, results)).send(request);
+        });
+    }
+
+    private BatchAnswer.Result one(String id, Future<StartRequest> answer) {
+        Reply reply;
+        if (answer.succeeded()) {
+            reply = toAsk(answer.result());
+        } else if (answer.cause() instanceof TurnedAway away) {
+            reply = GateApi.turnedAway(away);
+        } else {
+            reply = Reply.ofStatus(500);
+        }
+        return new BatchAnswer.Result(id, reply.status(), (Outcome) reply.body());
     }
 }

@@ -1,18 +1,18 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.GateEvent;
-import io.quorumfence.coordinator.core.StartRequest;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.shell.GateListener;
-import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.gate.GateListener;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.core.GateEvent;
+import io.quorumfence.coordinator.gate.core.StartRequest;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 
 /**
- * The answers of one request as server-sent events: the present one at once, each further one when it changes; the
- * stream ends with the final one. Belongs to the gate's loop.
+ * Streams the answers to one start request as server-sent events, so that its caller learns the verdict without
+ * polling: the present answer at once, then each change, up to the final one. Belongs to the gate's loop.
  */
 final class EventFeed implements GateListener {
     private static final long KEEP_ALIVE_MS = 15_000;

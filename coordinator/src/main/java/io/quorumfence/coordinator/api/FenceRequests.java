@@ -1,17 +1,17 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.FenceAnswer;
-import io.quorumfence.coordinator.core.FenceQuestion;
-import io.quorumfence.coordinator.core.FenceRequest;
-import io.quorumfence.coordinator.core.Verdict;
-import io.quorumfence.coordinator.core.Verdict.Pending;
-import io.quorumfence.coordinator.render.VerdictViews;
-import io.quorumfence.coordinator.shell.FenceLoop;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.shell.HookSurvey;
-import io.quorumfence.coordinator.store.History;
-import io.quorumfence.coordinator.view.FenceVerdict;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.gate.FenceLoop;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.HookSurvey;
+import io.quorumfence.coordinator.gate.VerdictViews;
+import io.quorumfence.coordinator.gate.core.FenceAnswer;
+import io.quorumfence.coordinator.gate.core.FenceQuestion;
+import io.quorumfence.coordinator.gate.core.FenceRequest;
+import io.quorumfence.coordinator.gate.core.Verdict;
+import io.quorumfence.coordinator.gate.core.Verdict.Pending;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.protocol.FenceVerdict;
+import io.quorumfence.coordinator.protocol.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.message.VmNames;
 import io.vertx.core.Future;
@@ -56,20 +56,20 @@ final class FenceRequests {
 
     void route(Router router) {
         Bodies.post(router, PATH, this::ask);
-        router.get(PATH + "/:id").handler(Bodies.handler(this::look));
+        Bodies.get(router, PATH + "/:id", this::look);
     }
 
-    private void ask(RoutingContext call) throws BadBody {
+    private void ask(RoutingContext call) throws Refused {
         var body = Bodies.strict(call, Requests.Fence.class);
         CellId cell = StartRequestBody.cell(body.cell());
         Names names = Names.of(gate).in(cell);
-        FenceQuestion question = new FenceQuestion(
-                names.host("host", body.host()), body.vm() == null ? null : names.vm("vm", body.vm()), cell);
+        FenceQuestion question =
+                new FenceQuestion(names.host(body.host()), body.vm() == null ? null : names.vm(body.vm()), cell);
         String id = StartRequestBody.requestId(body.requestId());
         answer(call, requests.ask(id, question, StartRequestBody.waitMs(body.waitFor())), 201);
     }
 
-    private void look(RoutingContext call) throws BadBody {
+    private void look(RoutingContext call) throws Refused {
         long waitMs = StartRequestBody.waitMs(call.request().getParam("wait", "0s"));
         answer(call, requests.look(call.pathParam("id"), waitMs), 200);
     }

@@ -1,17 +1,17 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.StartRequest;
-import io.quorumfence.coordinator.core.condition.CellPicture;
-import io.quorumfence.coordinator.live.CellPictures;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.shell.TurnedAway;
-import io.quorumfence.coordinator.store.History;
-import io.quorumfence.coordinator.view.BatchAnswer;
-import io.quorumfence.coordinator.view.Decisions;
-import io.quorumfence.coordinator.view.FenceVerdict;
-import io.quorumfence.coordinator.view.Hosts;
-import io.quorumfence.coordinator.view.Liveness;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.TurnedAway;
+import io.quorumfence.coordinator.gate.core.StartRequest;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.protocol.BatchAnswer;
+import io.quorumfence.coordinator.protocol.Decisions;
+import io.quorumfence.coordinator.protocol.FenceVerdict;
+import io.quorumfence.coordinator.protocol.Hosts;
+import io.quorumfence.coordinator.protocol.Liveness;
+import io.quorumfence.coordinator.protocol.Requests;
+import io.quorumfence.coordinator.status.CellPictures;
+import io.quorumfence.coordinator.status.core.CellPicture;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.VmNames;
 import io.vertx.core.Future;
@@ -24,20 +24,19 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The routes. Belongs to the gate's loop: handlers read its state and hand asks to it, nothing more. */
+/** Makes the router, and serves start requests, hosts, health and metrics. Belongs to the gate's loop. */
 public final class GateApi {
     private static final Logger LOG = LoggerFactory.getLogger(GateApi.class);
     /** 500 requests with their siblings. */
-    private static final long BATCH_MAX = 512 * 1024;
+    /** No route takes a larger body. */
+    public static final long BATCH_MAX = 512 * 1024;
 
     private final Vertx vertx;
     private final GateLoop gate;
     private final History history;
     private final Supplier<String> metrics;
     private final DecisionReply decisions;
-    private final BatchReply batches;
-    private final Evacuations evacuations;
-    private final ConfirmDead confirmations;
+
     private final ApiDocument document;
     private final CellPictures pictures;
 
@@ -59,42 +58,29 @@ public final class GateApi {
         this.history = history;
         this.metrics = metrics;
         decisions = new DecisionReply(gate, pictures.names());
-        batches = new BatchReply(gate, decisions);
-        evacuations = new Evacuations(batches);
-        confirmations = new ConfirmDead(gate, history);
     }
 
     public Router router() {
         Router router = Router.router(vertx);
         Bodies.post(router, "/v1/start-requests", this::ask);
         Bodies.post(router, "/v1/start-requests/batch", BATCH_MAX, this::askMany);
-        router.get("/v1/start-requests/:id").handler(Bodies.handler(this::look));
+        Bodies.get(router, "/v1/start-requests/:id", this::look);
         router.delete("/v1/start-requests/:id").handler(this::cancel);
         router.get("/v1/start-requests/:id/events")
                 .handler(request -> EventFeed.serve(request, vertx, gate, decisions));
         new FenceRequests(vertx, gate, history, pictures.names()).route(router);
-        new HoldApi(vertx, gate, history).route(router);
+
         router.get("/v1/hosts").handler(this::hosts);
-        router.get("/v1/usage")
-                .handler(request -> HostLoads.report(
-                                Records.named(request, gate), pictures::planner, request.queryParam("vms"))
+        Bodies.get(
+                router,
+                "/v1/usage",
+                request -> HostLoads.report(Records.some(request, gate), pictures::planner, request.queryParam("vms"))
                         .send(request));
-        router.get("/v1/hosts/:host").handler(Bodies.handler(OneHost.endpoint(gate, this::host)));
-        Bodies.post(
-                router,
-                "/v1/hosts/:host/release",
-                OneHost.endpoint(gate, (request, one) -> OneHost.release(request, gate, one)));
-        Bodies.post(router, "/v1/hosts/:host/evacuations", BATCH_MAX, OneHost.endpoint(gate, evacuations::ask));
-        Bodies.post(router, "/v1/hosts/:host/confirm-dead", OneHost.endpoint(gate, confirmations::tell));
-        Bodies.post(router, "/v1/hosts/:host/fence", OneHost.endpoint(gate, confirmations::fence));
-        Bodies.post(
-                router,
-                "/v1/hosts/:host/power/trust",
-                OneHost.endpoint(gate, new DeviceTrustApi(gate, history)::trust));
-        Bodies.post(router, "/v1/members/:host", request -> Members.change(request, gate));
-        router.get("/v1/vms/classes").handler(request -> VmClasses.list(request, gate, pictures.names()));
-        Bodies.post(router, "/v1/vms/:vm/class", request -> VmClasses.change(request, gate));
-        Bodies.post(router, "/v1/permits/:permit/end", request -> PermitEnds.end(request, gate));
+        Bodies.get(router, "/v1/hosts/:host", OneHost.endpoint(gate, this::host));
+
+        Bodies.post(router, "/v1/hosts/:host/evacuations", BATCH_MAX, OneHost.endpoint(gate, this::evacuate));
+        new OperatorOrders(gate, history).route(router);
+
         router.get("/v1/hook").handler(request -> HostPages.hook(request, gate, pictures.names()));
         router.get("/v1/power").handler(request -> HostPages.power(request, gate));
         router.get("/v1/decisions").handler(this::decisions);
@@ -112,15 +98,15 @@ public final class GateApi {
         return router;
     }
 
-    private void ask(RoutingContext request) throws BadBody {
+    private void ask(RoutingContext request) throws Refused {
         StartRequestBody body = StartRequestBody.of(Bodies.strict(request, Requests.Start.class), Names.of(gate));
         answer(request, gate.ask(body.requestId(), body.question(), body.waitMs()), decisions::toAsk);
     }
 
-    private void askMany(RoutingContext request) throws BadBody {
+    private void askMany(RoutingContext request) throws Refused {
         BatchBody body = Bodies.strict(request, BatchBody.class);
         List<StartRequestBody> starts = body.starts(Names.of(gate));
-        batches.ask(
+        decisions.askAll(
                 request,
                 starts.stream().map(StartRequestBody::requestId).toList(),
                 starts.stream().map(StartRequestBody::question).toList(),
@@ -128,11 +114,14 @@ public final class GateApi {
                 (counts, results) -> new BatchAnswer(null, null, null, counts, results));
     }
 
-    private void look(RoutingContext request) throws BadBody {
+    private void evacuate(RoutingContext request, OneHost one) throws Refused {
+        new Evacuation(request, one).ask(request, decisions);
+    }
+
+    private void look(RoutingContext request) throws Refused {
         String id = request.pathParam("id");
         if (gate.request(id).isEmpty()) {
-            unknown(id).send(request);
-            return;
+            throw new Refused(unknown(id));
         }
         List<String> wait = request.queryParam("wait");
         long waitMs = wait.isEmpty() ? 0 : StartRequestBody.waitMs(wait.get(0));
@@ -167,30 +156,25 @@ public final class GateApi {
     }
 
     private void hosts(RoutingContext request) {
-        List<CellPicture> cells = gate.state().cells().keySet().stream()
-                .map(id -> pictures.of(Records.view(gate, id).orElseThrow()))
-                .toList();
-        Reply.json(
-                        200,
-                        new Hosts(
-                                StatusApi.worst(cells),
-                                Callers.warnings(request),
-                                cells.stream()
-                                        .map(cell -> HostViews.cell(
-                                                cell,
-                                                pictures.planner(
-                                                        cell.view().state().cell())))
-                                        .toList()))
-                .send(request);
+        List<CellPicture> cells = Records.all(gate).map(pictures::of).toList();
+        Reply.ok(
+                request,
+                new Hosts(
+                        StatusApi.worst(cells),
+                        Callers.warnings(request),
+                        cells.stream()
+                                .map(cell -> HostViews.cell(
+                                        cell, pictures.planner(cell.view().cell())))
+                                .toList()));
     }
 
     private void host(RoutingContext request, OneHost one) {
-        Reply.json(200, HostViews.host(one.host(), pictures.of(one.view()))).send(request);
+        Reply.ok(request, HostViews.host(one.host(), pictures.of(one.view())));
     }
 
     private void decisions(RoutingContext request) {
         VmNames names = pictures.names();
-        HistoryPage.serve(
+        HistoryApi.page(
                 request,
                 limit -> history.latest(limit)
                         .compose(starts -> history.operators(limit)
@@ -202,10 +186,9 @@ public final class GateApi {
     }
 
     private void health(RoutingContext request) {
-        List<Liveness.CellAgents> cells = gate.state().cells().keySet().stream()
-                .map(id -> Records.view(gate, id).orElseThrow())
+        List<Liveness.CellAgents> cells = Records.all(gate)
                 .map(view -> new Liveness.CellAgents(
-                        view.state().cell().value(),
+                        view.cell().value(),
                         view.state().agents().size(),
                         view.hosts().stream()
                                 .filter(host -> view.recent(host).isPresent())

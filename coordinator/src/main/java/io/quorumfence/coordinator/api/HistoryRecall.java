@@ -1,10 +1,10 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.condition.CellConditions;
-import io.quorumfence.coordinator.render.ApiReader;
-import io.quorumfence.coordinator.store.EventLog;
-import io.quorumfence.coordinator.view.Event;
-import io.quorumfence.coordinator.view.RebootState;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.protocol.Event;
+import io.quorumfence.coordinator.protocol.RebootState;
+import io.quorumfence.coordinator.protocol.json.ApiReader;
+import io.quorumfence.coordinator.status.core.CellConditions;
 import io.quorumfence.model.CellId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -12,20 +12,23 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Tells one cell's conditions what the history knows of planned work and incidents. Belongs to the gate's loop. */
+/**
+ * Gives one cell's status the stored events of reboots and incidents, so that it shows the right causes and times even
+ * if this coordinator has restarted or missed them. Belongs to the gate's loop.
+ */
 final class HistoryRecall {
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** Of each kind; enough for every host of the largest cell. */
     private static final int EVENTS_READ = 128;
 
-    private final EventLog log;
+    private final History log;
     private final CellId cell;
     private final CellConditions conditions;
     private long readRevision = -1;
     private long notBeforeNs = Long.MIN_VALUE;
 
-    HistoryRecall(EventLog log, CellId cell, CellConditions conditions) {
+    HistoryRecall(History log, CellId cell, CellConditions conditions) {
         this.log = log;
         this.cell = cell;
         this.conditions = conditions;
@@ -39,7 +42,7 @@ final class HistoryRecall {
         notBeforeNs = Long.MAX_VALUE;
         List<Future<List<JsonObject>>> reads = CellConditions.RECALLED.stream()
                 .map(kind -> log.events(
-                        new EventLog.Filter(cell.value(), null, null, kind, 0, Long.MAX_VALUE),
+                        new History.Filter(cell.value(), null, null, kind, 0, Long.MAX_VALUE),
                         RebootState.of(kind).isPresent() ? 1 : EVENTS_READ))
                 .toList();
         Future.fromCompletionStage(Future.all(reads).toCompletionStage(), loop)

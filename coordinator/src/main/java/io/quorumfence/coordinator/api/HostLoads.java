@@ -1,10 +1,10 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.recovery.CellFacts;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
-import io.quorumfence.coordinator.view.UsageReport;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.protocol.UsageReport;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
+import io.quorumfence.coordinator.recovery.core.plan.ReturnStatus;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -23,15 +23,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The hosts' memory and CPU as the API shows them, from the agents' latest reports. Pure. */
+/** The hosts' last reported memory and CPU, from which {@code qf hosts} shows operators where room is left. Pure. */
 final class HostLoads {
     private HostLoads() {}
 
     /** @param withVms the ids of the hosts whose VMs are listed too, or {@code *} for all */
     static Reply report(List<CellView> cells, Function<CellId, Optional<Planner>> planners, List<String> withVms) {
-        if (cells.isEmpty()) {
-            return Reply.refusal(404, ApiRefusal.CELL_UNKNOWN, "this coordinator has no such cell");
-        }
         Set<String> known = new HashSet<>(Set.of("*"));
         cells.forEach(view -> view.hosts().forEach(host -> known.add(host.value())));
         if (!known.containsAll(withVms)) {
@@ -40,8 +37,8 @@ final class HostLoads {
         Predicate<HostId> isAsked = host -> withVms.contains("*") || withVms.contains(host.value());
         List<UsageReport.CellUsage> usage = cells.stream()
                 .map(view -> new UsageReport.CellUsage(
-                        view.state().cell().value(),
-                        planners.apply(view.state().cell())
+                        view.cell().value(),
+                        planners.apply(view.cell())
                                 .map(planner -> of(planner, view, isAsked))
                                 .orElse(List.of())))
                 .toList();
@@ -56,9 +53,9 @@ final class HostLoads {
                         && facts.filter(known -> known.isDown(entry)).isEmpty())
                 .collect(Collectors.groupingBy(entry -> entry.at().host()));
         Map<HostId, List<String>> away = planner.returns().stream()
-                .filter(vm -> vm.state() != ReturnOutlook.State.RETURNING)
+                .filter(vm -> vm.state() != ReturnStatus.State.RETURNING)
                 .collect(Collectors.groupingBy(
-                        ReturnOutlook::home,
+                        ReturnStatus::home,
                         Collectors.mapping(vm -> vm.entry().vm().toString(), Collectors.toList())));
         List<UsageReport.HostLoad> loads = new ArrayList<>();
         for (HostId host : view.hosts()) {

@@ -1,9 +1,9 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.agents.PageAnswer;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.view.HostReports;
+import io.quorumfence.coordinator.cell.AgentReply;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.protocol.HostReports;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.message.VmNames;
 import io.vertx.core.Future;
@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What every host of a cell tells of itself, asked anew for each reader. */
+/**
+ * Asks every agent anew for each {@code GET /v1/hook}, {@code /v1/power} and {@code /v1/shadow}, so that an operator
+ * can check the hosts' libvirt hooks, their fence devices, and what they would have done in shadow mode.
+ */
 final class HostPages {
     /** The agents' pages are passed on whole, also the fields that {@link HostReports} does not know. */
     record Pages(@Nullable Object cells) {}
@@ -59,15 +62,13 @@ final class HostPages {
             }
         }
         Future.all(cells)
-                .onSuccess(all -> Reply.json(200, new Pages(ApiJson.plain(new JsonArray(all.list()))))
-                        .send(request))
+                .onSuccess(all -> Reply.ok(request, new Pages(ApiJson.plain(new JsonArray(all.list())))))
                 .onFailure(request::fail);
     }
 
-    private static JsonObject host(PageAnswer answer) {
-        JsonObject page = answer.page().orElseGet(() -> new JsonObject().put("trouble", answer.trouble()));
+    private static JsonObject host(AgentReply<JsonObject> answer) {
+        JsonObject page = answer.body() == null ? JsonObject.of("trouble", answer.detail()) : answer.body();
         page.remove("v");
-        return page.put("host", answer.host().value())
-                .put("answers", answer.page().isPresent());
+        return page.put("host", answer.agent().value()).put("answers", answer.isDone());
     }
 }

@@ -1,25 +1,26 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.AgentReport;
-import io.quorumfence.coordinator.core.AgentTrack;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.HostAssessment;
-import io.quorumfence.coordinator.core.LostVms;
-import io.quorumfence.coordinator.core.condition.CellPicture;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.status.AgentStatus;
-import io.quorumfence.coordinator.core.status.HostTerms;
-import io.quorumfence.coordinator.core.status.HostView;
-import io.quorumfence.coordinator.core.status.RecordView;
-import io.quorumfence.coordinator.render.VerdictViews;
-import io.quorumfence.coordinator.view.CellStatus;
-import io.quorumfence.coordinator.view.Claim;
-import io.quorumfence.coordinator.view.Host;
-import io.quorumfence.coordinator.view.HostDetail;
-import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.Hosts;
-import io.quorumfence.coordinator.view.Permit;
+import io.quorumfence.coordinator.cell.core.AgentReport;
+import io.quorumfence.coordinator.cell.core.AgentStatus;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.HostAssessment;
+import io.quorumfence.coordinator.cell.core.HostView;
+import io.quorumfence.coordinator.gate.VerdictViews;
+import io.quorumfence.coordinator.gate.core.LostVms;
+import io.quorumfence.coordinator.protocol.CellStatus;
+import io.quorumfence.coordinator.protocol.Claim;
+import io.quorumfence.coordinator.protocol.Host;
+import io.quorumfence.coordinator.protocol.HostDetail;
+import io.quorumfence.coordinator.protocol.HostState;
+import io.quorumfence.coordinator.protocol.Hosts;
+import io.quorumfence.coordinator.protocol.Live;
+import io.quorumfence.coordinator.protocol.Permit;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.status.CellChanges;
+import io.quorumfence.coordinator.status.core.CellPicture;
 import io.quorumfence.model.HostId;
+import io.quorumfence.wire.api.RecordMessage;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,7 +47,7 @@ final class HostViews {
                 picture.problems(),
                 status.failover(),
                 status.risks(),
-                view.record().map(RecordView::version).orElse(null),
+                view.record().map(RecordMessage::version).orElse(null),
                 view.hosts().stream().map(host -> summary(host, picture)).toList(),
                 claims(view, claim -> true),
                 permits(view, permit -> true),
@@ -80,7 +81,7 @@ final class HostViews {
     }
 
     /** The newest one in the record: the one that an operator would confirm dead. */
-    static Optional<HostDetail.Incarnation> incarnation(HostId host, CellView view) {
+    private static Optional<HostDetail.Incarnation> incarnation(HostId host, CellView view) {
         return view.record()
                 .flatMap(record -> record.host(host))
                 .map(entry -> new HostDetail.Incarnation(
@@ -88,7 +89,7 @@ final class HostViews {
     }
 
     /** The released field {@code state}, which says "leaving" whatever else is the matter. */
-    static String state(HostAssessment host) {
+    private static String state(HostAssessment host) {
         if (host.isLeaving() && host.state() != HostState.REMOVED) {
             return HostState.LEAVING.word();
         }
@@ -108,8 +109,7 @@ final class HostViews {
     private static Host summary(HostId host, CellPicture picture) {
         CellView view = picture.view();
         Optional<AgentStatus> own = view.recent(host);
-        AgentReport latest =
-                view.state().agents().getOrDefault(host, AgentTrack.UNTRIED).latest();
+        AgentReport latest = view.track(host).latest();
         return new Host(
                 host.value(),
                 state(view.assessment(host)),
@@ -125,7 +125,7 @@ final class HostViews {
                 own.map(status -> status.own().complete()).orElse(null),
                 own.isPresent() ? Map.of() : lastVmNames(host, view),
                 own.map(AgentStatus::cluster).map(HostViews::cluster).orElse(null),
-                view.sightsOf(host).stream().map(sight -> sighting(sight, view)).toList(),
+                view.viewsOf(host).stream().map(seen -> sighting(seen, view)).toList(),
                 Objects.requireNonNull(picture.hosts().get(host)),
                 own.map(status -> status.version() == null ? "before 0.4" : status.version())
                         .orElse(null));
@@ -157,8 +157,8 @@ final class HostViews {
     }
 
     /** Null for an older agent, which does not report it. */
-    private static Host.@Nullable Cluster cluster(AgentStatus.Cluster cluster) {
-        return cluster.state().equals("unknown")
+    private static Host.@Nullable Cluster cluster(StatusMessage.Cluster cluster) {
+        return cluster.state().isEmpty()
                 ? null
                 : new Host.Cluster(cluster.state(), cluster.hosts(), texts(cluster.locksHeld()));
     }
@@ -173,25 +173,22 @@ final class HostViews {
         return storage <= network ? "storage" : "network";
     }
 
-    private static Host.Sighting sighting(CellView.Sight sight, CellView view) {
-        HostView seen = sight.view();
-        long sinceMs = (view.nowNs() - sight.answer().endedNs()) / NS_PER_MS;
+    private static Host.Sighting sighting(CellView.ObserverView observed, CellView view) {
+        HostView seen = observed.view();
+        long sinceMs = (view.nowNs() - observed.answer().endedNs()) / NS_PER_MS;
         Map<String, @Nullable Long> planes = new LinkedHashMap<>();
         seen.planes().forEach(plane -> planes.put(plane.plane(), plus(plane.ageMs(), sinceMs)));
-        HostView.Work work = seen.work();
+        StatusMessage.Work work = seen.work();
         return new Host.Sighting(
-                sight.observer().value(),
+                observed.observer().value(),
                 seen.counter(),
                 Objects.toString(seen.phase(), null),
                 plus(seen.storageAgeMs(), sinceMs),
                 plus(seen.networkAgeMs(), sinceMs),
                 planes,
                 seen.suspected(),
-                terms(seen.terms()),
-                new Host.TimeProof(
-                        seen.timeRung().possible(),
-                        seen.timeRung().reason(),
-                        seen.timeRung().opensInMs()),
+                seen.terms(),
+                seen.timeRung(),
                 seen.hasSsh(),
                 texts(seen.vms().vms()),
                 seen.vms().complete(),
@@ -205,30 +202,21 @@ final class HostViews {
         return ageMs == null ? null : ageMs + sinceMs;
     }
 
-    private static Host.@Nullable Terms terms(@Nullable HostTerms terms) {
-        return terms == null
-                ? null
-                : new Host.Terms(
-                        terms.action(),
-                        terms.selfMs(),
-                        terms.actMs(),
-                        terms.watchdogMs(),
-                        terms.watchdog(),
-                        terms.armed(),
-                        terms.suspectMs());
-    }
-
     private static HostDetail.OwnReport own(AgentStatus status) {
-        AgentStatus.Keeper keeper = status.keeper();
+        StatusMessage.Keeper keeper = status.keeper();
         return new HostDetail.OwnReport(
                 status.bootId().toString(),
-                terms(status.terms()),
+                status.terms(),
                 new HostDetail.Keeper(keeper.alive(), keeper.watchdogOpen(), keeper.expiryInMs(), keeper.latched()),
                 status.lease().storageRenewalAgeMs(),
                 status.lease().networkRenewalAgeMs(),
                 status.storages().stream()
-                        .map(lane -> new HostDetail.Storage(
-                                lane.id(), lane.state(), lane.lastOkAgeMs(), lane.lastLatencyMs(), lane.detail()))
+                        .map(worker -> new HostDetail.Storage(
+                                worker.id(),
+                                worker.state(),
+                                worker.lastOkAgeMs(),
+                                worker.lastLatencyMs(),
+                                worker.detail()))
                         .toList(),
                 status.alerts().stream()
                         .map(alert -> new HostDetail.RaisedAlert(alert.code(), alert.text()))
@@ -241,7 +229,7 @@ final class HostViews {
                 .toList();
     }
 
-    private static List<Claim> claims(CellView view, Predicate<RecordView.ClaimView> which) {
+    private static List<Claim> claims(CellView view, Predicate<RecordMessage.ClaimView> which) {
         return view.record().stream()
                 .flatMap(record -> record.claims().stream())
                 .filter(which)
@@ -253,11 +241,11 @@ final class HostViews {
                         claim.stage().name(),
                         claim.rung(),
                         claim.level(),
-                        claim.evidence()))
+                        claim.evidenceText()))
                 .toList();
     }
 
-    private static List<Permit> permits(CellView view, Predicate<RecordView.PermitView> which) {
+    private static List<Permit> permits(CellView view, Predicate<RecordMessage.PermitView> which) {
         return view.record().stream()
                 .flatMap(record -> record.permits().stream())
                 .filter(which)
@@ -265,7 +253,27 @@ final class HostViews {
                 .toList();
     }
 
-    private static List<String> texts(Collection<?> ids) {
+    static List<String> texts(Collection<?> ids) {
         return ids.stream().map(Object::toString).toList();
+    }
+
+    /** A host for the live page, small enough to send every second for 64 hosts. */
+    static Live.HostLease lease(HostId host, CellView view, CellChanges changes) {
+        Optional<AgentStatus> own = view.answering(host);
+        Optional<StatusMessage.Terms> terms = own.map(AgentStatus::terms);
+        return new Live.HostLease(
+                host.value(),
+                state(view.assessment(host)),
+                own.isPresent(),
+                changes.isDown(host),
+                incarnation(host, view).orElse(null),
+                terms.map(StatusMessage.Terms::action).orElse(null),
+                terms.map(StatusMessage.Terms::armed).orElse(false),
+                terms.map(StatusMessage.Terms::selfMs).orElse(null),
+                own.map(status -> status.lease().remainingMs()).orElse(null),
+                own.stream()
+                        .flatMap(CellChanges::ownAlerts)
+                        .map(AgentStatus.Alert::code)
+                        .toList());
     }
 }

@@ -1,19 +1,19 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.config.Spans;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.condition.PlannedVms;
-import io.quorumfence.coordinator.core.recovery.CellFacts;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
-import io.quorumfence.coordinator.core.recovery.intent.Request;
+import io.quorumfence.config.DurationText;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.protocol.Balance;
+import io.quorumfence.coordinator.protocol.IntentState;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.Requests;
+import io.quorumfence.coordinator.protocol.Stopping;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.view.Balance;
-import io.quorumfence.coordinator.view.IntentState;
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Requests;
-import io.quorumfence.coordinator.view.Stopping;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.recovery.core.intent.TrackedIntent;
+import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
+import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
+import io.quorumfence.coordinator.status.core.PlannedVms;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
@@ -75,7 +75,7 @@ final class IntentApi {
                 .send(call);
     }
 
-    private static IntentState state(Request request, Catalog catalog, long nowNs) {
+    private static IntentState state(TrackedIntent request, Catalog catalog, long nowNs) {
         VmIntent intent = request.intent();
         VmIntent.Result result = request.outcome()
                 .orElseGet(() -> new VmIntent.Result(Stage.OPEN, intent.wish().host(), "", request.progress()));
@@ -101,24 +101,21 @@ final class IntentApi {
                         .toList());
     }
 
-    void start() throws BadBody {
+    void start() throws Refused {
         Requests.VmStart body = Bodies.read(call, Requests.VmStart.class);
         Duration wait = body.waitFor() == null
                 ? WAIT
-                : Spans.parse(body.waitFor())
+                : DurationText.read(body.waitFor())
                         .filter(span -> span.compareTo(WAIT_MAX) <= 0)
-                        .orElseThrow(() -> new BadBody("wait must be a time from 0s to 5m"));
-        Wish wish = new Wish(
-                Goal.START, host("host", body.host()), host("from", body.from()), Boolean.TRUE.equals(body.force()));
+                        .orElseThrow(() -> new Refused("wait must be a time from 0s to 5m"));
+        Wish wish = new Wish(Goal.START, host(body.host()), host(body.from()), Boolean.TRUE.equals(body.force()));
         if (catalog.described(vm).isEmpty()) {
-            Reply.refusal(404, ApiRefusal.UNKNOWN_VM, "no host has published VM " + vm + "; see qf vms")
-                    .send(call);
-        } else {
-            ask(wish, author(body.by(), body.why()), List.of(), wait);
+            throw new Refused(404, ApiRefusal.UNKNOWN_VM, "no host has published VM " + vm + "; see qf vms");
         }
+        ask(wish, author(body.by(), body.why()), List.of(), wait);
     }
 
-    void shutDown() throws BadBody {
+    void shutDown() throws Refused {
         Stopping.TimedRequest body = Bodies.read(call, Stopping.TimedRequest.class);
         ask(
                 new Wish(Goal.SHUT_DOWN, null, null, false, deadlineMs(body)),
@@ -127,41 +124,41 @@ final class IntentApi {
                 WAIT_UNTIL_OFF);
     }
 
-    void stop() throws BadBody {
+    void stop() throws Refused {
         Stopping.PlainRequest body = Bodies.read(call, Stopping.PlainRequest.class);
         ask(new Wish(Goal.STOP, null, null, false), author(body.by(), body.why()), List.of(), WAIT_UNTIL_OFF);
     }
 
-    void migrate() throws BadBody {
+    void migrate() throws Refused {
         Requests.Migration body = Bodies.read(call, Requests.Migration.class);
         ask(
-                new Wish(Goal.MIGRATE, host("host", body.host()), host("from", body.from()), false),
+                new Wish(Goal.MIGRATE, host(body.host()), host(body.from()), false),
                 author(body.by(), body.why()),
                 List.of(),
                 WAIT);
     }
 
-    void balance() throws BadBody {
+    void balance() throws Refused {
         Balance.Step step = Bodies.read(call, Balance.Step.class);
         ask(
-                new Wish(Goal.BALANCE, host("host", step.host()), null, false),
+                new Wish(Goal.BALANCE, host(step.host()), null, false),
                 author(null, null),
-                Names.of(call, gate).hosts("inService", step.inService()),
+                Names.of(call, gate).hosts(step.inService()),
                 WAIT);
     }
 
-    static long deadlineMs(Stopping.TimedRequest body) throws BadBody {
+    static long deadlineMs(Stopping.TimedRequest body) throws Refused {
         String text = body.deadline();
         return text == null
                 ? StopCalls.DEFAULT_DEADLINE_MS
-                : Spans.parse(text)
+                : DurationText.read(text)
                         .map(Duration::toMillis)
                         .filter(ms -> ms >= 1_000 && ms <= StopCalls.DEADLINE_MAX_MS)
-                        .orElseThrow(() -> new BadBody("deadline must be a time from 1s to 24h, such as 5m"));
+                        .orElseThrow(() -> new Refused("deadline must be a time from 1s to 24h, such as 5m"));
     }
 
-    private @Nullable HostId host(String field, @Nullable String name) throws BadBody {
-        return name == null ? null : Names.of(call, gate).host(field, name);
+    private @Nullable HostId host(@Nullable String name) throws Refused {
+        return name == null ? null : Names.of(call, gate).host(name);
     }
 
     private VmIntent.Author author(@Nullable String by, @Nullable String why) {
@@ -170,11 +167,9 @@ final class IntentApi {
                 name.isEmpty() ? "unknown" : name, AuditTrail.line(why).strip(), System.currentTimeMillis());
     }
 
-    private void ask(Wish wish, VmIntent.Author author, List<HostId> inService, Duration wait) {
-        if (wish.host() != null && !view.hosts().contains(wish.host())) {
-            Reply.refusal(404, ApiRefusal.UNKNOWN_HOST, "the cell has no host " + wish.host())
-                    .send(call);
-            return;
+    private void ask(Wish wish, VmIntent.Author author, List<HostId> inService, Duration wait) throws Refused {
+        if (wish.host() != null) {
+            Records.member(wish.host(), view);
         }
         Stream<HostId> involved = Stream.concat(
                 Stream.ofNullable(wish.host()),
@@ -185,13 +180,12 @@ final class IntentApi {
                                 .isPresent())
                         .map(entry -> entry.at().host())
                         .stream());
-        if (!RecoveryApi.refusesTooOld(call, loop, involved)) {
-            await(loop.ask(vm, wish, author, inService), wait.toNanos());
-        }
+        RecoveryApi.refuseTooOld(loop, involved);
+        await(loop.ask(vm, wish, author, inService), wait.toNanos());
     }
 
     /** The stop and the migration of a running VM are answered as soon as they are accepted. */
-    private void await(Request request, long waitNs) {
+    private void await(TrackedIntent request, long waitNs) {
         VmIntent intent = request.intent();
         long waitedNs = gate.nowNs() - calledNs;
         boolean hasBegun = intent.goal() != Goal.START && intent.target().wasRunning();
@@ -208,7 +202,7 @@ final class IntentApi {
         }
     }
 
-    private Reply answer(Request request) {
+    private Reply answer(TrackedIntent request) {
         VmIntent intent = request.intent();
         VmIntent.Result end = request.outcome().orElse(null);
         if (end != null && end.stage() == Stage.FAILED) {
@@ -237,7 +231,7 @@ final class IntentApi {
     }
 
     /** A caller knows a success by equal host and destination. */
-    private Reply placed(Request request, VmEntry entry, String done, String open) {
+    private Reply placed(TrackedIntent request, VmEntry entry, String done, String open) {
         Optional<VmIntent.Result> end = request.outcome();
         String host = end.map(VmIntent.Result::host).orElse(entry.home()).value();
         String state = end.isPresent() ? done : open;
@@ -259,13 +253,13 @@ final class IntentApi {
         return PlannedVms.of(
                 Stream.concat(Stream.of(vm), intent.target().partners().stream())
                         .flatMap(one -> catalog.described(one).stream())
-                        .map(entry -> new VmOutlook(
+                        .map(entry -> new VmStatus(
                                 entry.vm(),
                                 entry.profile().name(),
                                 entry.vm().equals(vm)
                                         ? Objects.requireNonNull(intent.wish().from())
                                         : entry.at().host(),
-                                VmOutlook.Phase.MIGRATING,
+                                VmStatus.Phase.MIGRATING,
                                 intent.wish().host(),
                                 "",
                                 ""))

@@ -1,26 +1,31 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.AgentReport;
-import io.quorumfence.coordinator.core.AgentReport.Answered;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.GateEvent;
-import io.quorumfence.coordinator.core.condition.CellPicture;
-import io.quorumfence.coordinator.core.status.RecordView;
-import io.quorumfence.coordinator.live.CellChanges;
-import io.quorumfence.coordinator.live.CellPictures;
-import io.quorumfence.coordinator.live.LatencySamples;
-import io.quorumfence.coordinator.live.Visibility;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.shell.GateListener;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.store.EventLog;
-import io.quorumfence.coordinator.view.CellStatus;
-import io.quorumfence.coordinator.view.Event;
-import io.quorumfence.coordinator.view.Live;
-import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.cell.core.AgentReport;
+import io.quorumfence.coordinator.cell.core.AgentReport.Answered;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.gate.GateListener;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.core.GateEvent;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.history.core.CellEvent;
+import io.quorumfence.coordinator.protocol.CellStatus;
+import io.quorumfence.coordinator.protocol.Event;
+import io.quorumfence.coordinator.protocol.Live;
+import io.quorumfence.coordinator.protocol.RebootState;
+import io.quorumfence.coordinator.protocol.Receipts;
+import io.quorumfence.coordinator.protocol.Requests;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
+import io.quorumfence.coordinator.status.CellChanges;
+import io.quorumfence.coordinator.status.CellPictures;
+import io.quorumfence.coordinator.status.LatencySamples;
+import io.quorumfence.coordinator.status.Visibility;
+import io.quorumfence.coordinator.status.core.CellPicture;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.wire.api.RecordMessage;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -32,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Looks at each cell once a second, records what changed, and updates the open pages. Belongs to the gate's loop. */
 public final class LiveFeed implements GateListener {
@@ -40,7 +46,7 @@ public final class LiveFeed implements GateListener {
 
     private final Vertx vertx;
     private final GateLoop gate;
-    private final EventLog log;
+    private final History log;
     private final AccessControl access;
     private final Supplier<List<URI>> others;
     private final CellPictures pictures;
@@ -55,7 +61,7 @@ public final class LiveFeed implements GateListener {
     public LiveFeed(
             Vertx vertx,
             GateLoop gate,
-            EventLog log,
+            History log,
             AccessControl access,
             CellPictures pictures,
             Supplier<List<URI>> others) {
@@ -69,23 +75,12 @@ public final class LiveFeed implements GateListener {
 
     /** Adds the routes and starts to watch. */
     public void mount(Router router) {
-        router.get("/v1/live").handler(Bodies.handler(this::open));
+        Bodies.get(router, "/v1/live", this::open);
         router.get("/v1/events").handler(this::events);
         router.get("/v1/shadow").handler(request -> HostPages.shadow(request, gate));
-        Bodies.post(
-                router,
-                "/v1/hosts/:host/reboot-report",
-                OneHost.endpoint(
-                        gate,
-                        (request, one) -> RebootReports.note(
-                                request, one, event -> record(one.view().state().cell(), event))));
+        Bodies.post(router, "/v1/hosts/:host/reboot-report", OneHost.endpoint(gate, this::noteReboot));
         gate.listen(this);
-        vertx.setPeriodic(
-                INTERVAL_MS,
-                timer -> gate.state()
-                        .cells()
-                        .keySet()
-                        .forEach(cell -> Records.view(gate, cell).ifPresent(this::update)));
+        vertx.setPeriodic(INTERVAL_MS, timer -> Records.all(gate).forEach(this::update));
     }
 
     @Override
@@ -100,7 +95,7 @@ public final class LiveFeed implements GateListener {
 
     private Watched watched(CellView view) {
         return cells.computeIfAbsent(
-                view.state().cell(),
+                view.cell(),
                 cell -> new Watched(
                         new CellChanges(),
                         new HistoryRecall(log, cell, pictures.conditions(cell)),
@@ -133,7 +128,8 @@ public final class LiveFeed implements GateListener {
     /** A proof is recorded with the poll that shows it, so that it precedes the permits that rest on it. */
     @Override
     public void polled(CellId cell, HostId host, AgentReport report) {
-        RecordView record = report instanceof Answered answer ? answer.status().record() : null;
+        RecordMessage record =
+                report instanceof Answered answer ? answer.status().record() : null;
         Watched watched = cells.get(cell);
         if (record != null && watched != null && watched.changes().hasNewClaims(record)) {
             // The gate takes the report in after its listeners have seen it.
@@ -142,7 +138,7 @@ public final class LiveFeed implements GateListener {
     }
 
     private CellPicture recordChanges(CellView view) {
-        CellId cell = view.state().cell();
+        CellId cell = view.cell();
         CellPicture picture = pictures.of(view);
         watched(view)
                 .changes()
@@ -151,7 +147,8 @@ public final class LiveFeed implements GateListener {
         return picture;
     }
 
-    private void record(CellId cell, EventLog.Event event) {
+    /** Adds an event to the history, and has the open pages read it. */
+    public void record(CellId cell, CellEvent event) {
         log.add(cell, event, System.currentTimeMillis());
         revision++;
     }
@@ -159,7 +156,7 @@ public final class LiveFeed implements GateListener {
     private String state(CellPicture picture) {
         CellView view = picture.view();
         long waiting = gate.state().active().values().stream()
-                .filter(request -> view.state().cell().equals(request.cell()) && !request.isClosed())
+                .filter(request -> view.cell().equals(request.cell()) && !request.isClosed())
                 .count();
         CellStatus status = picture.status();
         List<HostId> hosts =
@@ -174,34 +171,32 @@ public final class LiveFeed implements GateListener {
                 status.failover(),
                 status.risks(),
                 hosts.stream()
-                        .map(host -> LiveHosts.of(host, view, watched(view).changes()))
+                        .map(host -> HostViews.lease(host, view, watched(view).changes()))
                         .toList(),
                 Visibility.matrices(view, hosts),
                 view.record().stream()
-                        .flatMap(record -> record.exempt().stream())
+                        .flatMap(record -> record.exemptions().stream())
                         .map(entry -> entry.vm().toString())
                         .toList(),
-                pictures.planner(view.state().cell()).isPresent(),
+                pictures.planner(view.cell()).isPresent(),
+                view.isDisabled(),
                 waiting,
                 revision,
                 TimeUnit.NANOSECONDS.toMillis(view.nowNs()),
                 others.get().stream().map(URI::toString).toList()));
     }
 
-    private void open(RoutingContext request) throws BadBody {
+    private void open(RoutingContext request) throws Refused {
         List<CellView> named = Records.named(request, gate);
         if (named.isEmpty()) {
-            Reply.notFound("this coordinator has no such cell").send(request);
-            return;
+            throw new Refused(Reply.notFound("this coordinator has no such cell"));
         }
         CellView view = named.get(0);
         Watched cell = watched(view);
         if (cell.viewers().size() >= VIEWERS_MAX) {
-            Reply.refusal(503, ApiRefusal.TOO_MANY_VIEWERS, VIEWERS_MAX + " pages already show this cell")
-                    .send(request);
-            return;
+            throw new Refused(503, ApiRefusal.TOO_MANY_VIEWERS, VIEWERS_MAX + " pages already show this cell");
         }
-        LiveViewer viewer = new LiveViewer(request, InventoryApi.wantsStopped(request));
+        LiveViewer viewer = new LiveViewer(request, StatusApi.wantsStopped(request));
         cell.viewers().add(viewer);
         request.addEndHandler(ended -> cell.viewers().remove(viewer));
         CellPicture picture = pictures.of(view);
@@ -214,14 +209,14 @@ public final class LiveFeed implements GateListener {
 
     private void events(RoutingContext request) {
         MultiMap query = request.queryParams();
-        HistoryPage.serve(
+        HistoryApi.page(
                 request,
                 limit -> log.events(filter(query), limit)
                         .map(rows -> new Event.Events(Records.rows(rows, Event.class, pictures.names()))));
     }
 
-    private static EventLog.Filter filter(MultiMap query) {
-        return new EventLog.Filter(
+    private static History.Filter filter(MultiMap query) {
+        return new History.Filter(
                 query.get("cell"),
                 query.get("host"),
                 query.get("vm"),
@@ -236,5 +231,21 @@ public final class LiveFeed implements GateListener {
             throw new IllegalArgumentException(name + " must be milliseconds since 1970");
         }
         return text == null ? fallback : Long.parseLong(text);
+    }
+
+    /** Puts a report of {@code qf cell reboot} into the history, from which every coordinator reads it. */
+    private void noteReboot(RoutingContext request, OneHost one) throws Refused {
+        Requests.RebootReport body = Bodies.read(request, Requests.RebootReport.class);
+        RebootState state = RebootState.of(body.state())
+                .orElseThrow(() -> new Refused("state must be one of "
+                        + Stream.of(RebootState.values()).map(RebootState::word).toList()));
+        String lead = switch (state) {
+            case REBOOT_RUNNING -> "qf cell reboot is at " + one.host();
+            case REBOOT_HALTED -> "qf cell reboot has halted at " + one.host();
+            case REBOOT_ENDED -> "qf cell reboot has ended";
+        };
+        String text = lead + ": " + Phrases.ended(Bodies.line("text", body.text()));
+        record(one.view().cell(), new CellEvent(state.word(), one.host(), text));
+        Reply.ok(request, new Receipts.RebootNoted(one.host().value(), state.word()));
     }
 }

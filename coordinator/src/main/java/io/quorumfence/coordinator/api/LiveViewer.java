@@ -1,9 +1,9 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.condition.CellPicture;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.Live;
-import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.protocol.Live;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
+import io.quorumfence.coordinator.status.core.CellPicture;
 import io.quorumfence.model.HostId;
 import io.vertx.core.json.JsonArray;
 import io.vertx.ext.web.RoutingContext;

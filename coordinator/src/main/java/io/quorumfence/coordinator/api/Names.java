@@ -1,14 +1,15 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.agents.AgentAddress;
-import io.quorumfence.coordinator.core.CellState;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.VmUuid;
-import io.quorumfence.coordinator.core.status.OwnVms.OwnVm;
-import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.cell.AgentAddress;
+import io.quorumfence.coordinator.cell.core.CellState;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.VmUuid;
+import io.quorumfence.coordinator.gate.GateLoop;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ final class Names {
     }
 
     /** By id, else by id, address or alias in any letter case. An unknown id is left for the gate to refuse. */
-    HostId host(String field, String text) throws BadBody {
+    HostId host(String text) throws Refused {
         String name = text.replaceFirst("^\\[(.*)]$", "$1");
         List<HostId> found = cells.stream()
                 .flatMap(cell ->
@@ -54,26 +55,25 @@ final class Names {
                 .distinct()
                 .toList();
         if (!found.isEmpty() && found.stream().noneMatch(host -> host.value().equals(text))) {
-            return unique(field, text, found);
+            return unique(text, found);
         }
         try {
             return new HostId(text);
         } catch (IllegalArgumentException e) {
-            throw new BadBody("field '" + field + "' must be a host id, address or alias, not '"
-                    + StartRequestBody.shown(text) + "'");
+            throw new Refused("'" + StartRequestBody.shown(text) + "' is not the name or address of a host");
         }
     }
 
-    List<HostId> hosts(String field, @Nullable List<String> texts) throws BadBody {
+    List<HostId> hosts(@Nullable List<String> texts) throws Refused {
         List<HostId> hosts = new ArrayList<>();
         for (String text : texts == null ? List.<String>of() : texts) {
-            hosts.add(host(field, text));
+            hosts.add(host(text));
         }
         return hosts;
     }
 
     /** By UUID, else by the name in a host's latest list, else by the name of a VM that was listed earlier. */
-    VmId vm(String field, String text) throws BadBody {
+    VmId vm(String text) throws Refused {
         Optional<VmId> id = VmUuid.parse(text);
         if (id.isPresent()) {
             return id.get();
@@ -83,7 +83,7 @@ final class Names {
                 .flatMap(track -> Stream.ofNullable(track.lastAnswer()))
                 .flatMap(answer -> answer.status().own().vms().stream())
                 .filter(vm -> vm.name().equals(text))
-                .map(OwnVm::vm)
+                .map(StatusMessage.Vm::vm)
                 .distinct()
                 .toList();
         if (found.isEmpty()) {
@@ -95,16 +95,16 @@ final class Names {
                     .toList();
         }
         if (found.isEmpty() || text.isEmpty()) {
-            throw new BadBody("field '" + field + "' must be a UUID, not '" + StartRequestBody.shown(text)
-                    + "': this coordinator has seen no VM of that name running");
+            throw new Refused("no VM is named '" + StartRequestBody.shown(text)
+                    + "', as far as this coordinator knows; see qf vms, or give its UUID");
         }
-        return unique(field, text, found);
+        return unique(text, found);
     }
 
-    private static <T> T unique(String field, String text, List<T> found) throws BadBody {
+    private static <T> T unique(String text, List<T> found) throws Refused {
         if (found.size() > 1) {
-            throw new BadBody("field '" + field + "' is ambiguous: '" + StartRequestBody.shown(text) + "' names "
-                    + found + "; use one of these ids");
+            throw new Refused("'" + StartRequestBody.shown(text) + "' is ambiguous: it names " + Phrases.list(found)
+                    + "; use one of these ids");
         }
         return found.get(0);
     }

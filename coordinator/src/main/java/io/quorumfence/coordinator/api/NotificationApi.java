@@ -1,8 +1,8 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.notify.NotificationLoop;
-import io.quorumfence.coordinator.view.Notifications;
-import io.quorumfence.coordinator.view.Notifications.TestResults;
+import io.quorumfence.coordinator.protocol.Notifications;
+import io.quorumfence.coordinator.protocol.Notifications.TestResults;
 import io.quorumfence.model.CellId;
 import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** {@code /v1/notifications}. Belongs to the gate's loop. */
+/**
+ * Serves {@code /v1/notifications}. Coordinators read there what the others have sent, so as not to repeat it, and
+ * {@code qf alert} has test messages sent. Belongs to the gate's loop.
+ */
 public record NotificationApi(Map<CellId, NotificationLoop> loops) {
     public void mount(Router router) {
         router.get("/v1/notifications").handler(this::list);
@@ -20,16 +23,14 @@ public record NotificationApi(Map<CellId, NotificationLoop> loops) {
 
     private void list(RoutingContext request) {
         String known = request.queryParam("known").stream().findFirst().orElse("");
-        Reply.json(
-                        200,
-                        new Notifications(
-                                named(request).map(loop -> loop.report(known)).toList()))
-                .send(request);
+        Reply.ok(
+                request,
+                new Notifications(named(request).map(loop -> loop.report(known)).toList()));
     }
 
     private void test(RoutingContext request) {
         Future.all(named(request).flatMap(loop -> loop.test().stream()).toList())
-                .onSuccess(all -> Reply.json(200, new TestResults(all.list())).send(request))
+                .onSuccess(all -> Reply.ok(request, new TestResults(all.list())))
                 .onFailure(request::fail);
     }
 

@@ -1,24 +1,26 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.Verdict.Pending;
-import io.quorumfence.coordinator.core.VmUuid;
-import io.quorumfence.coordinator.core.status.AgentStatus;
-import io.quorumfence.coordinator.core.status.RecordView;
-import io.quorumfence.coordinator.render.ApiReader;
-import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.cell.core.AgentStatus;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.VmUuid;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.core.Verdict.Pending;
+import io.quorumfence.coordinator.protocol.json.ApiReader;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.VmNames;
+import io.quorumfence.wire.api.RecordMessage;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Views of the gate's state for answers. Belongs to the gate's loop. */
+/** Finds the cells that a request names, and what their agents have reported. Belongs to the gate's loop. */
 final class Records {
     private Records() {}
 
@@ -30,6 +32,10 @@ final class Records {
                         .map(known -> CellView.of(known, gate.state().policy(), gate.nowNs()));
     }
 
+    static Stream<CellView> all(GateLoop gate) {
+        return gate.state().cells().keySet().stream().flatMap(cell -> view(gate, cell).stream());
+    }
+
     /** The cells that {@code ?cell=} names; all without it. */
     static List<CellView> named(RoutingContext request, GateLoop gate) {
         List<String> named = request.queryParam("cell");
@@ -39,11 +45,20 @@ final class Records {
                 .toList();
     }
 
+    /** As {@link #named}, but at least one. */
+    static List<CellView> some(RoutingContext request, GateLoop gate) throws Refused {
+        List<CellView> views = named(request, gate);
+        if (views.isEmpty()) {
+            throw new Refused(404, ApiRefusal.CELL_UNKNOWN, "this coordinator has no such cell");
+        }
+        return views;
+    }
+
     /** The one cell that a wish is for. */
-    static CellView only(RoutingContext request, GateLoop gate) throws BadBody {
+    static CellView only(RoutingContext request, GateLoop gate) throws Refused {
         List<CellView> views = named(request, gate);
         if (views.size() != 1) {
-            throw new BadBody("add ?cell= with the name of one cell of this coordinator");
+            throw new Refused("add ?cell= with the name of one cell of this coordinator");
         }
         return views.get(0);
     }
@@ -57,7 +72,7 @@ final class Records {
                 .toList();
     }
 
-    static Optional<RecordView> newest(GateLoop gate, @Nullable CellId cell) {
+    static Optional<RecordMessage> newest(GateLoop gate, @Nullable CellId cell) {
         return view(gate, cell).flatMap(CellView::record);
     }
 
@@ -82,5 +97,12 @@ final class Records {
                 .map(view -> view.extraWaitNs(pending.awaited()))
                 .orElse(0L);
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(pending.deadlineNs() + extraNs - gate.nowNs()));
+    }
+
+    static HostId member(HostId host, CellView view) throws Refused {
+        if (!view.hosts().contains(host)) {
+            throw new Refused(404, ApiRefusal.UNKNOWN_HOST, "the cell has no host " + host);
+        }
+        return host;
     }
 }

@@ -1,16 +1,16 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.StorageOutlook;
-import io.quorumfence.coordinator.core.condition.PlannedVms;
-import io.quorumfence.coordinator.core.recovery.MigrationEstimate;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.StorageStatus;
+import io.quorumfence.coordinator.protocol.HostState;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.Recovery;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
-import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.recovery.core.plan.MigrationEstimate;
+import io.quorumfence.coordinator.recovery.core.plan.ReturnStatus;
+import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
+import io.quorumfence.coordinator.status.core.PlannedVms;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.recovery.Catalog;
@@ -25,7 +25,7 @@ public final class RecoveryViews {
     private RecoveryViews() {}
 
     static Recovery.CellRecovery cell(CellView view, @Nullable RecoveryLoop loop) {
-        String cell = view.state().cell().value();
+        String cell = view.cell().value();
         if (loop == null) {
             return new Recovery.CellRecovery(
                     cell,
@@ -35,14 +35,14 @@ public final class RecoveryViews {
                     List.of(),
                     List.of(),
                     List.of(),
-                    StorageOutlook.of(view).answers());
+                    StorageStatus.of(view).answers());
         }
-        return cell(view, loop.planner(), loop.outlooks());
+        return cell(view, loop.planner(), loop.statuses());
     }
 
     /** Pure. */
-    public static Recovery.CellRecovery cell(CellView view, Planner planner, List<VmOutlook> outlooks) {
-        String cell = view.state().cell().value();
+    public static Recovery.CellRecovery cell(CellView view, Planner planner, List<VmStatus> statuses) {
+        String cell = view.cell().value();
         Set<String> away = view.hosts().stream()
                 .filter(host -> view.assessment(host).state() == HostState.AGENT_AWAY)
                 .map(HostId::value)
@@ -59,19 +59,19 @@ public final class RecoveryViews {
                                 drain.by(),
                                 drain.why(),
                                 planner.shutOff(drain.host()).orElse(null),
-                                estimate(planner, drain.host(), outlooks)))
+                                estimate(planner, drain.host(), statuses)))
                         .toList(),
-                PlannedVms.of(outlooks, planner.catalog()).stream()
+                PlannedVms.of(statuses, planner.catalog()).stream()
                         .map(vm -> byEvidence(vm, away))
                         .toList(),
                 planner.returns().stream().map(RecoveryViews::away).toList(),
                 PlannedVms.migrations(planner),
-                StorageOutlook.of(view).answers());
+                StorageStatus.of(view).answers());
     }
 
     /** Null if none of the host's VMs is to migrate. */
-    static Recovery.@Nullable Estimate estimate(Planner planner, HostId host, List<VmOutlook> outlooks) {
-        MigrationEstimate estimate = planner.estimate(host, outlooks);
+    static Recovery.@Nullable Estimate estimate(Planner planner, HostId host, List<VmStatus> statuses) {
+        MigrationEstimate estimate = planner.estimate(host, statuses);
         return estimate.durationMs() == 0
                 ? null
                 : new Recovery.Estimate(
@@ -83,7 +83,7 @@ public final class RecoveryViews {
 
     /** The catalog keeps a VM as running until its host's agent says otherwise. */
     private static PlannedVm byEvidence(PlannedVm vm, Set<String> away) {
-        if (!vm.state().equals(VmOutlook.Phase.RUNNING.word()) || !away.contains(vm.host())) {
+        if (!vm.state().equals(VmStatus.Phase.RUNNING.word()) || !away.contains(vm.host())) {
             return vm;
         }
         return new PlannedVm(
@@ -98,7 +98,7 @@ public final class RecoveryViews {
                 vm.policy());
     }
 
-    private static Recovery.AwayVm away(ReturnOutlook vm) {
+    private static Recovery.AwayVm away(ReturnStatus vm) {
         return new Recovery.AwayVm(
                 vm.entry().vm().toString(),
                 vm.entry().profile().name(),

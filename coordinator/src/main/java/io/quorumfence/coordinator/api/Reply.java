@@ -1,22 +1,29 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.Liveness;
-import io.quorumfence.coordinator.view.Problem;
+import io.quorumfence.coordinator.cell.AgentReply;
+import io.quorumfence.coordinator.protocol.Liveness;
+import io.quorumfence.coordinator.protocol.Problem;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.RefusalCode;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * What goes back to a caller.
  *
- * @param body a record of the package {@code view}
+ * @param body a record of the package {@code protocol}
  */
 record Reply(int status, Record body, Map<String, String> headers) {
     static Reply json(int status, Record body) {
         return new Reply(status, body, Map.of());
+    }
+
+    /** Answers with status 200. */
+    static void ok(RoutingContext request, Record body) {
+        json(200, body).send(request);
     }
 
     Reply with(String header, String value) {
@@ -43,6 +50,18 @@ record Reply(int status, Record body, Map<String, String> headers) {
 
     static Reply relayed(int status, String code, String detail) {
         return relayed(status, code, detail, status == 503);
+    }
+
+    /**
+     * Passes on what one agent made of an operator's order.
+     *
+     * @param doubt what to add if the order may have reached an agent that then gave no answer
+     */
+    static <A> Reply relayed(AgentReply<A> reply, String doubt, Function<A, Record> receipt) {
+        A body = reply.body();
+        String detail = "host " + reply.agent() + ": " + reply.detail()
+                + (reply.status() == 0 && reply.isInDoubt() ? "; " + doubt : "");
+        return body == null ? relayed(reply.relayedStatus(), reply.code(), detail) : json(200, receipt.apply(body));
     }
 
     private static Reply of(Problem problem) {

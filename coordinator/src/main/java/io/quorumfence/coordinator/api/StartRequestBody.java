@@ -1,8 +1,8 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.config.Spans;
-import io.quorumfence.coordinator.core.StartQuestion;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.config.DurationText;
+import io.quorumfence.coordinator.cell.core.StartQuestion;
+import io.quorumfence.coordinator.protocol.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.Permit;
 import java.time.Duration;
@@ -16,40 +16,40 @@ record StartRequestBody(String requestId, StartQuestion question, long waitMs) {
     static final long WAIT_MAX_MS = 60_000;
     private static final Pattern REQUEST_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:-]{0,63}");
 
-    static StartRequestBody of(Requests.Start body, Names known) throws BadBody {
+    static StartRequestBody of(Requests.Start body, Names known) throws Refused {
         CellId cell = cell(body.cell());
         Names names = known.in(cell);
         StartQuestion question = new StartQuestion(
-                names.vm("vm", body.vm()),
-                names.host("lastHost", body.lastHost()),
-                names.host("destination", body.destination()),
-                names.hosts("siblings", body.siblings()),
+                names.vm(body.vm()),
+                names.host(body.lastHost()),
+                names.host(body.destination()),
+                names.hosts(body.siblings()),
                 cell,
                 Objects.requireNonNullElse(body.priority(), 0));
         if (question.siblings().contains(question.lastHost())) {
-            throw new BadBody("field 'siblings' names the last host itself");
+            throw new Refused("field 'siblings' names the last host itself");
         }
         return new StartRequestBody(requestId(body.requestId()), question, waitMs(body.waitFor()));
     }
 
-    static @Nullable CellId cell(@Nullable String text) throws BadBody {
+    static @Nullable CellId cell(@Nullable String text) throws Refused {
         try {
             return text == null ? null : new CellId(text);
         } catch (IllegalArgumentException e) {
-            throw new BadBody("field 'cell' must be a cell id, not '" + shown(String.valueOf(text)) + "'");
+            throw new Refused("field 'cell' must be a cell id, not '" + shown(String.valueOf(text)) + "'");
         }
     }
 
     /** A random one if the caller gave none. */
-    static String requestId(@Nullable String id) throws BadBody {
+    static String requestId(@Nullable String id) throws Refused {
         if (id == null) {
             return UUID.randomUUID().toString();
         }
         if (!isRequestId(id)) {
-            throw new BadBody("field 'requestId' must be 1 to 64 letters, digits, dots, colons, dashes or underscores");
+            throw new Refused("field 'requestId' must be 1 to 64 letters, digits, dots, colons, dashes or underscores");
         }
         if (Permit.isReserved(id)) {
-            throw new BadBody("field 'requestId' must not begin with " + Permit.START_CLAIM + ", " + Permit.RUN_CLAIM
+            throw new Refused("field 'requestId' must not begin with " + Permit.START_CLAIM + ", " + Permit.RUN_CLAIM
                     + " or " + Permit.MOVE_CLAIM + ", which are for the hosts' own claims; choose another");
         }
         return id;
@@ -60,13 +60,13 @@ record StartRequestBody(String requestId, StartQuestion question, long waitMs) {
     }
 
     /** A wait such as {@code 20s}; at most one minute. */
-    static long waitMs(@Nullable String text) throws BadBody {
+    static long waitMs(@Nullable String text) throws Refused {
         if (text == null) {
             return 0;
         }
-        long ms = Spans.parse(text).map(Duration::toMillis).orElse(-1L);
+        long ms = DurationText.read(text).map(Duration::toMillis).orElse(-1L);
         if (ms < 0 || ms > WAIT_MAX_MS) {
-            throw new BadBody("wait must be a span such as 500ms or 20s, at most 60s, not '" + shown(text) + "'");
+            throw new Refused("wait must be a span such as 500ms or 20s, at most 60s, not '" + shown(text) + "'");
         }
         return ms;
     }

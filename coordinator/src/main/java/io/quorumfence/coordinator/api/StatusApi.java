@@ -1,33 +1,38 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.VmUuid;
-import io.quorumfence.coordinator.core.condition.CellPicture;
-import io.quorumfence.coordinator.core.condition.StoppedConditions;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.live.CellPictures;
-import io.quorumfence.coordinator.live.VmStories;
-import io.quorumfence.coordinator.render.ApiReader;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.store.EventLog;
-import io.quorumfence.coordinator.view.Event;
-import io.quorumfence.coordinator.view.Health;
-import io.quorumfence.coordinator.view.Status;
-import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmListing;
+import static io.quorumfence.coordinator.api.HostViews.texts;
+
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.VmUuid;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.protocol.ClassList;
+import io.quorumfence.coordinator.protocol.Event;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.protocol.Status;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.VmListing;
+import io.quorumfence.coordinator.protocol.json.ApiReader;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.status.CellPictures;
+import io.quorumfence.coordinator.status.VmStories;
+import io.quorumfence.coordinator.status.core.CellPicture;
+import io.quorumfence.coordinator.status.core.StoppedConditions;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.VmNames;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmEntry;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -37,44 +42,33 @@ public final class StatusApi {
 
     private final GateLoop gate;
     private final CellPictures pictures;
-    private final EventLog log;
+    private final History log;
 
-    public StatusApi(GateLoop gate, CellPictures pictures, EventLog log) {
+    public StatusApi(GateLoop gate, CellPictures pictures, History log) {
         this.gate = gate;
         this.pictures = pictures;
         this.log = log;
     }
 
-    /** After {@link GateApi}, whose {@code /v1/vms/classes} is no VM. */
     public void mount(Router router) {
-        router.get("/v1/status").handler(inCells(this::status));
-        router.get("/v1/vms").handler(Bodies.handler(call -> {
-            boolean withStopped = InventoryApi.wantsStopped(call);
-            inCells((request, cells) -> vms(request, cells, withStopped)).handle(call);
-        }));
-        router.get("/v1/vms/:vm").handler(inCells(this::story));
+        Bodies.get(router, "/v1/status", this::status);
+        Bodies.get(router, "/v1/vms", this::vms);
+        Bodies.get(router, "/v1/vms/classes", this::classes); // before the next route, because it is no VM
+        Bodies.get(router, "/v1/vms/:vm", this::story);
     }
 
-    private Handler<RoutingContext> inCells(BiConsumer<RoutingContext, List<CellPicture>> action) {
-        return request -> {
-            List<CellView> cells = Records.named(request, gate);
-            if (cells.isEmpty()) {
-                Reply.refusal(404, ApiRefusal.CELL_UNKNOWN, "this coordinator has no such cell")
-                        .send(request);
-            } else {
-                action.accept(request, cells.stream().map(pictures::of).toList());
-            }
-        };
+    private List<CellPicture> cells(RoutingContext request) throws Refused {
+        return Records.some(request, gate).stream().map(pictures::of).toList();
     }
 
-    private void status(RoutingContext request, List<CellPicture> cells) {
-        Reply.json(
-                        200,
-                        new Status(
-                                worst(cells),
-                                Callers.warnings(request),
-                                cells.stream().map(CellPicture::status).toList()))
-                .send(request);
+    private void status(RoutingContext request) throws Refused {
+        List<CellPicture> cells = cells(request);
+        Reply.ok(
+                request,
+                new Status(
+                        worst(cells),
+                        Callers.warnings(request),
+                        cells.stream().map(CellPicture::status).toList()));
     }
 
     static Health worst(List<CellPicture> cells) {
@@ -84,8 +78,9 @@ public final class StatusApi {
                 .orElse(Health.HEALTHY);
     }
 
-    private void vms(RoutingContext request, List<CellPicture> cells, boolean withStopped) {
-        List<VmListing.CellVms> vms = cells.stream()
+    private void vms(RoutingContext request) throws Refused {
+        boolean withStopped = wantsStopped(request);
+        List<VmListing.CellVms> vms = cells(request).stream()
                 .map(cell -> new VmListing.CellVms(
                         cell.status().cell(),
                         Stream.concat(
@@ -93,36 +88,35 @@ public final class StatusApi {
                                         withStopped ? pictures.stopped(cell).stream() : Stream.empty())
                                 .toList()))
                 .toList();
-        Reply.json(200, new VmListing(vms)).send(request);
+        Reply.ok(request, new VmListing(vms));
     }
 
-    private void story(RoutingContext request, List<CellPicture> cells) {
+    private void story(RoutingContext request) throws Refused {
+        List<CellPicture> cells = cells(request);
         String text = request.pathParam("vm");
         List<VmId> found = VmUuid.parse(text).map(List::of).orElseGet(() -> named(text, cells));
         if (found.size() > 1) {
-            Reply.badRequest("several VMs are named '" + StartRequestBody.shown(text) + "'; use one of " + found)
-                    .send(request);
-        } else if (found.isEmpty()) {
-            unknown(text).send(request);
-        } else {
-            VmId vm = found.get(0);
-            CellPicture cell = cells.stream()
-                    .max(Comparator.<CellPicture, Boolean>comparing(
-                                    one -> one.vms().containsKey(vm))
-                            .thenComparing(one -> one.names().of(vm).isPresent()))
-                    .orElseThrow();
-            Optional<VmEntry> entry = catalog(cell).flatMap(catalog -> catalog.vm(vm));
-            Optional<VmCondition> stopped =
-                    pictures.planner(cell.view().state().cell()).flatMap(planner -> StoppedConditions.of(planner, vm));
-            events(cell.status().cell(), vm)
-                    .map(events -> VmStories.of(vm, cell, entry, stopped, events, ""))
-                    .otherwise(why ->
-                            VmStories.of(vm, cell, entry, stopped, List.of(), "the history's disk does not answer"))
-                    .onSuccess(story -> story.map(told -> Reply.json(200, told))
-                            .orElseGet(() -> unknown(text))
-                            .send(request))
-                    .onFailure(request::fail);
+            throw new Refused("several VMs are named '" + StartRequestBody.shown(text) + "'; use one of " + found);
         }
+        if (found.isEmpty()) {
+            throw new Refused(unknown(text));
+        }
+        VmId vm = found.get(0);
+        CellPicture cell = cells.stream()
+                .max(Comparator.<CellPicture, Boolean>comparing(one -> one.vms().containsKey(vm))
+                        .thenComparing(one -> one.names().of(vm).isPresent()))
+                .orElseThrow();
+        Optional<VmEntry> entry = catalog(cell).flatMap(catalog -> catalog.vm(vm));
+        Optional<VmCondition> stopped =
+                pictures.planner(cell.view().cell()).flatMap(planner -> StoppedConditions.of(planner, vm));
+        events(cell.status().cell(), vm)
+                .map(events -> VmStories.of(vm, cell, entry, stopped, events, ""))
+                .otherwise(
+                        why -> VmStories.of(vm, cell, entry, stopped, List.of(), "the history's disk does not answer"))
+                .onSuccess(story -> story.map(told -> Reply.json(200, told))
+                        .orElseGet(() -> unknown(text))
+                        .send(request))
+                .onFailure(request::fail);
     }
 
     /** A stopped VM's name counts only if no other VM has it. */
@@ -156,14 +150,14 @@ public final class StatusApi {
     }
 
     private Optional<Catalog> catalog(CellPicture cell) {
-        return pictures.planner(cell.view().state().cell()).map(Planner::catalog);
+        return pictures.planner(cell.view().cell()).map(Planner::catalog);
     }
 
     private Future<List<Event>> events(String cell, VmId vm) {
         List<Future<List<JsonObject>>> reads = Stream.concat(
-                        Stream.of(new EventLog.Filter(cell, null, vm.toString(), null, 0, Long.MAX_VALUE)),
+                        Stream.of(new History.Filter(cell, null, vm.toString(), null, 0, Long.MAX_VALUE)),
                         Stream.of("host-up", "fenced", "suspected", "planned", "failed", "host-down")
-                                .map(kind -> new EventLog.Filter(cell, null, null, kind, 0, Long.MAX_VALUE)))
+                                .map(kind -> new History.Filter(cell, null, null, kind, 0, Long.MAX_VALUE)))
                 .map(filter -> log.events(filter, EVENTS_READ))
                 .toList();
         return Future.all(reads)
@@ -176,5 +170,52 @@ public final class StatusApi {
     private static Reply unknown(String text) {
         return Reply.refusal(
                 404, ApiRefusal.UNKNOWN_VM, "no VM '" + StartRequestBody.shown(text) + "' is known; see qf vms");
+    }
+
+    private void classes(RoutingContext request) {
+        VmNames names = pictures.names();
+        List<ClassList.CellClasses> cells = Records.named(request, gate).stream()
+                .map(view -> new ClassList.CellClasses(
+                        view.cell().value(),
+                        view.record().isPresent(),
+                        notProtected(view, names),
+                        bestEffort(view, names)))
+                .toList();
+        Reply.ok(request, new ClassList(cells));
+    }
+
+    private static List<ClassList.Unprotected> notProtected(CellView view, VmNames names) {
+        return view.record().stream()
+                .flatMap(record -> record.exemptions().stream())
+                .map(entry -> new ClassList.Unprotected(
+                        entry.vm().toString(),
+                        names.of(entry.vm()).orElse(null),
+                        entry.vmClass(),
+                        entry.by(),
+                        entry.why(),
+                        texts(entry.awaited())))
+                .toList();
+    }
+
+    /** As this coordinator last saw their definitions. */
+    private static List<ClassList.BestEffort> bestEffort(CellView view, VmNames names) {
+        return view.state().lastKnown().entrySet().stream()
+                .filter(known -> known.getValue().isBestEffort())
+                .sorted(Map.Entry.comparingByKey())
+                .map(known -> new ClassList.BestEffort(
+                        known.getKey().toString(),
+                        names.of(known.getKey()).orElse(null),
+                        known.getValue().host().value()))
+                .toList();
+    }
+
+    /** Whether the caller has asked for the stopped VMs too. */
+    static boolean wantsStopped(RoutingContext request) throws Refused {
+        String text = Objects.requireNonNullElse(request.queryParams().get("stopped"), "false");
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "1", "" -> true;
+            case "false", "no", "0" -> false;
+            default -> throw new Refused("stopped must be true or false");
+        };
     }
 }

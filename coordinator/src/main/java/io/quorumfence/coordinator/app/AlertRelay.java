@@ -1,12 +1,12 @@
 package io.quorumfence.coordinator.app;
 
-import io.quorumfence.coordinator.agents.AgentAddress;
-import io.quorumfence.coordinator.agents.HttpAgentCalls;
-import io.quorumfence.coordinator.core.condition.CellPicture;
-import io.quorumfence.coordinator.live.CellPictures;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.coordinator.cell.AgentAddress;
+import io.quorumfence.coordinator.cell.AgentCalls;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.VmState;
+import io.quorumfence.coordinator.status.CellPictures;
+import io.quorumfence.coordinator.status.core.CellPicture;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has one agent per cell deliver alerts about two writers, failing jobs and VMs down under CloudStack. Runs on the
- * gate's loop.
+ * Has one agent per cell deliver alerts that only a coordinator can raise, so that they reach operators like the
+ * agents' own: two writers, failing jobs, and VMs down under CloudStack. Runs on the gate's loop.
  */
 final class AlertRelay {
     private static final Logger LOG = LoggerFactory.getLogger(AlertRelay.class);
@@ -32,11 +32,11 @@ final class AlertRelay {
     private static final long CALL_MS = 2_000;
 
     private final GateLoop gate;
-    private final HttpAgentCalls calls;
+    private final AgentCalls calls;
     private final CellPictures pictures;
     private final Set<CellId> busy = new HashSet<>();
 
-    AlertRelay(GateLoop gate, HttpAgentCalls calls, CellPictures pictures) {
+    AlertRelay(GateLoop gate, AgentCalls calls, CellPictures pictures) {
         this.gate = gate;
         this.calls = calls;
         this.pictures = pictures;
@@ -70,9 +70,9 @@ final class AlertRelay {
     private void relay(CellId cell, CellPicture picture) {
         RecoveryCalls.Alerts body = new RecoveryCalls.Alerts(Stream.concat(
                         picture.status().alerts().stream()
-                                .filter(alert -> AlertCode.TWO_WRITERS.is(alert.code())
-                                        || (AlertCode.JOB_FAILING.is(alert.code())
-                                                && alert.raisedBy().isEmpty()))
+                                .filter(alert -> (AlertCode.TWO_WRITERS.is(alert.code())
+                                                || AlertCode.JOB_FAILING.is(alert.code()))
+                                        && alert.raisedBy().isEmpty())
                                 .map(alert -> new RecoveryCalls.Notice(
                                         alert.code(), Phrases.joined(alert.text(), alert.nextStep()))),
                         downInCloud(picture).stream())
@@ -80,7 +80,7 @@ final class AlertRelay {
         if (body.alerts().isEmpty() || !busy.add(cell)) {
             return;
         }
-        Future<byte[]> taken = Future.failedFuture("no agent answers");
+        Future<RecoveryCalls.Receipt> taken = Future.failedFuture("no agent answers");
         for (AgentAddress agent : picture.view().hosts().stream()
                 .sorted()
                 .filter(host -> picture.view().recent(host).isPresent())

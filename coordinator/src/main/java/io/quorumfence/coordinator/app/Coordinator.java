@@ -3,45 +3,44 @@ package io.quorumfence.coordinator.app;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.quorumfence.coordinator.agents.HttpAgentCalls;
+import io.quorumfence.config.DurationText;
 import io.quorumfence.coordinator.api.AccessControl;
 import io.quorumfence.coordinator.api.ApiDocument;
-import io.quorumfence.coordinator.api.CloudPlanApi;
 import io.quorumfence.coordinator.api.CloudStackApi;
 import io.quorumfence.coordinator.api.GateApi;
+import io.quorumfence.coordinator.api.HistoryApi;
 import io.quorumfence.coordinator.api.LiveFeed;
 import io.quorumfence.coordinator.api.NotificationApi;
 import io.quorumfence.coordinator.api.PageFiles;
-import io.quorumfence.coordinator.api.PermitRedemption;
+import io.quorumfence.coordinator.api.PermitApi;
 import io.quorumfence.coordinator.api.RecoveryApi;
-import io.quorumfence.coordinator.api.SharedHistoryApi;
 import io.quorumfence.coordinator.api.StatusApi;
+import io.quorumfence.coordinator.api.TaskApi;
+import io.quorumfence.coordinator.cell.AgentCalls;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.cloudstack.CloudStackChecks;
 import io.quorumfence.coordinator.cloudstack.CloudStackLoops;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
-import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.config.TlsCheck;
-import io.quorumfence.coordinator.core.GatePolicy;
-import io.quorumfence.coordinator.core.GateState;
-import io.quorumfence.coordinator.core.StartRequest;
-import io.quorumfence.coordinator.live.CellPictures;
-import io.quorumfence.coordinator.live.ConditionMetrics;
+import io.quorumfence.coordinator.gate.DecisionLog;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.core.GateState;
+import io.quorumfence.coordinator.gate.core.StartRequest;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.history.HistoryExchange;
+import io.quorumfence.coordinator.history.Remembered;
 import io.quorumfence.coordinator.notify.NotificationLoop;
-import io.quorumfence.coordinator.peers.HistoryExchange;
 import io.quorumfence.coordinator.peers.Peers;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.shell.DecisionLog;
-import io.quorumfence.coordinator.shell.FailoverMetrics;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.shell.GateMetrics;
-import io.quorumfence.coordinator.shell.HistoryFeed;
-import io.quorumfence.coordinator.store.Remembered;
-import io.quorumfence.coordinator.store.SqliteHistory;
+import io.quorumfence.coordinator.status.CellPictures;
+import io.quorumfence.coordinator.status.ConditionMetrics;
+import io.quorumfence.coordinator.status.GateMetrics;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Version;
 import io.quorumfence.net.LimitedTransport;
+import io.quorumfence.net.UploadLimit;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -74,7 +73,7 @@ public final class Coordinator implements AutoCloseable {
     private static final int HEADER_MAX = 8 * 1024;
 
     private final Vertx vertx;
-    private final SqliteHistory history;
+    private final History history;
     private final PrometheusMeterRegistry registry;
     private final CoordinatorConfig config;
     private final ApiDocument document = ApiDocument.load();
@@ -84,7 +83,7 @@ public final class Coordinator implements AutoCloseable {
     private final Map<CellId, NotificationLoop> notifications = new LinkedHashMap<>();
     private volatile int port;
 
-    private Coordinator(CoordinatorConfig config, SqliteHistory history) {
+    private Coordinator(CoordinatorConfig config, History history) {
         this.config = config;
         this.history = history;
         registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -121,14 +120,14 @@ public final class Coordinator implements AutoCloseable {
      * Starts it; returns once it serves.
      *
      * @param list the file that names the cell's coordinators, which its status then counts
-     * @throws io.quorumfence.coordinator.store.HistoryFault if the history cannot be opened
+     * @throws io.quorumfence.coordinator.history.HistoryFault if the history cannot be opened
      * @throws CannotListen if the address cannot be served
      */
     public static Coordinator start(CoordinatorConfig config, Optional<Path> list) {
         Messages.prepare();
         ApiJson.prepare();
         int kept = GatePolicy.standard().requestsMax();
-        Coordinator coordinator = new Coordinator(config, SqliteHistory.open(config.history(), kept, OPEN_LIMIT_MS));
+        Coordinator coordinator = new Coordinator(config, History.open(config.history(), kept, OPEN_LIMIT_MS));
         try {
             coordinator
                     .vertx
@@ -177,38 +176,38 @@ public final class Coordinator implements AutoCloseable {
             // Positive and small: sums of it with any configured span stay far from overflow.
             long startNs = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
             GateState initial = initial(System.nanoTime() - startNs);
-            HttpAgentCalls calls =
-                    new HttpAgentCalls(vertx, config.tls(), config.limits(), () -> System.nanoTime() - startNs);
+            AgentCalls calls = new AgentCalls(vertx, config.tls(), config.limits(), () -> System.nanoTime() - startNs);
             GateLoop gate = new GateLoop(vertx, calls, () -> System.nanoTime() - startNs, initial);
             running = gate;
-            gate.listen(new HistoryFeed(history, Clock.systemUTC()));
+            gate.listen(history);
             gate.listen(new DecisionLog());
             gate.listen(new GateMetrics(registry, history, gate::state));
             Map<CellId, RecoveryLoop> recovery = RecoveryLoop.startAll(vertx, gate, calls, config, registry);
             CoordinatorWatch others = new CoordinatorWatch(vertx, config.cells(), peers);
-            Map<CellId, CloudStackChecks> clouds = CloudStackLoops.startAll(vertx, gate, config, history, registry);
+            Map<CellId, CloudStackChecks> clouds =
+                    CloudStackLoops.startAll(vertx, gate, calls, config, history, registry);
             CellPictures pictures = new CellPictures(
                     gate,
                     recovery,
                     others::of,
-                    cell -> clouds.containsKey(cell) ? clouds.get(cell).outlooks() : List.of());
+                    cell -> clouds.containsKey(cell) ? clouds.get(cell).statuses() : List.of());
             clouds.forEach((cell, cloud) -> pictures.takeRisksFrom(cell, cloud::risks));
             clouds.forEach((cell, cloud) -> pictures.include(cell, cloud::alerts));
             new AlertRelay(gate, calls, pictures).start(vertx);
             notifications.values().forEach(loop -> loop.start(pictures, peers));
-            FailoverMetrics.bind(registry, gate, pictures::risks, others::of);
             config.cells().keySet().forEach(cell -> ConditionMetrics.bind(registry, pictures, cell));
             GateApi api = new GateApi(vertx, gate, history, registry::scrape, document, pictures);
             Router router = api.router();
-            new PermitRedemption(gate, calls).mount(router);
-            new CloudPlanApi(gate, clouds).mount(router);
-            new RecoveryApi(gate, recovery).mount(router);
+            new PermitApi(gate).mount(router);
+            new CloudStackApi(gate, clouds).mount(router);
             LiveFeed live = new LiveFeed(vertx, gate, history, access, pictures, peers::others);
             live.mount(router);
+            new RecoveryApi(gate, recovery, live::record).mount(router);
+            new TaskApi(gate, pictures).mount(router);
             new HistoryExchange(vertx, peers, history, config.cells().keySet(), live::historyChanged).start();
-            new SharedHistoryApi(gate, history).mount(router);
+            new HistoryApi(gate, history).mount(router);
             new StatusApi(gate, pictures, history).mount(router);
-            new CloudStackApi(clouds).mount(router);
+
             new NotificationApi(notifications).mount(router);
             page.mount(router);
             HttpServerOptions options = new HttpServerOptions()
@@ -223,7 +222,7 @@ public final class Coordinator implements AutoCloseable {
                     config.polling().rest().toMillis(),
                     config.polling().busy().toMillis());
             return vertx.createHttpServer(options)
-                    .requestHandler(access.protect(vertx, router))
+                    .requestHandler(new UploadLimit(GateApi.BATCH_MAX, access.protect(vertx, router)))
                     .exceptionHandler(e -> LOG.debug("a connection failed: {}", e.getMessage()))
                     .listen()
                     .onSuccess(server -> {
@@ -240,7 +239,7 @@ public final class Coordinator implements AutoCloseable {
                         cell, agents.stream().map(agent -> agent.host()).toList()));
         long wallMs = Clock.systemUTC().millis();
         List<StartRequest> remembered = new ArrayList<>();
-        for (Remembered old : history.sticky()) {
+        for (Remembered old : history.finalVerdicts()) {
             // The wall clock only dates the permit's expiry, which is a hint for people.
             long agoNs = TimeUnit.MILLISECONDS.toNanos(Math.max(0, wallMs - old.atWallMs()));
             long tookNs = TimeUnit.MILLISECONDS.toNanos(old.tookMs());
@@ -257,12 +256,7 @@ public final class Coordinator implements AutoCloseable {
         }
         GatePolicy policy = GatePolicy.standard()
                 .with(config.limits().statusMs(), config.permitTtl().toMillis())
-                .with(
-                        new GatePolicy.Throttle(
-                                config.throttle().perDestination(),
-                                config.throttle().perCell(),
-                                config.throttle().waitMax().toNanos()),
-                        config.siblingsRequired());
+                .with(config.throttle(), config.siblingsRequired());
         return GateState.of(policy, cells, remembered);
     }
 
@@ -276,9 +270,9 @@ public final class Coordinator implements AutoCloseable {
                 port(),
                 config.cells().keySet(),
                 config.history(),
-                history.sticky().size(),
-                Spans.show(config.polling().rest()),
-                Spans.show(config.polling().busy()));
+                history.finalVerdicts().size(),
+                DurationText.of(config.polling().rest()),
+                DurationText.of(config.polling().busy()));
         access.warnings().forEach(LOG::warn);
     }
 

@@ -3,7 +3,7 @@ package io.quorumfence.coordinator.app;
 import io.quorumfence.coordinator.config.ConfigFault;
 import io.quorumfence.coordinator.config.ConfigReader;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
-import io.quorumfence.coordinator.store.HistoryFault;
+import io.quorumfence.coordinator.history.HistoryFault;
 import io.quorumfence.model.Version;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -36,7 +36,6 @@ public final class CoordinatorMain implements Callable<Integer> {
     private boolean check;
 
     @Spec
-    @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
     public static void main(String[] args) {

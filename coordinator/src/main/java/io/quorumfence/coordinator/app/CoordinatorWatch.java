@@ -1,9 +1,9 @@
 package io.quorumfence.coordinator.app;
 
-import io.quorumfence.coordinator.agents.AgentAddress;
+import io.quorumfence.coordinator.cell.AgentAddress;
 import io.quorumfence.coordinator.config.CoordinatorList;
-import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.peers.Peers;
+import io.quorumfence.coordinator.status.core.CoordinatorCensus;
 import io.quorumfence.model.CellId;
 import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.Future;

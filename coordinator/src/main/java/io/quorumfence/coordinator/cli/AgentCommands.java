@@ -1,7 +1,11 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.cause.Causes;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
@@ -12,6 +16,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -92,11 +97,14 @@ final class AgentCommands {
         }
         List<CommandLine> path = parsed.asCommandLineList();
         Qf qf = path.get(0).getCommand();
+        CommandLine last = path.get(path.size() - 1);
+        boolean isAgents = false;
         for (CommandLine command : path) {
             CommandSpec parent = parents.get(command.getCommandSpec());
             if (parent != null) {
+                isAgents = true;
                 if (qf.wantsJson()) {
-                    askForJson(path.get(path.size() - 1));
+                    askForJson(last);
                 }
                 agent.setOut(command.getOut()).setErr(command.getErr());
                 command.getCommandSpec().parent(parent); // picocli calls a command's method on its parent's object
@@ -105,7 +113,54 @@ final class AgentCommands {
                 System.setProperty("jna.encoding", "UTF-8"); // libvirt's texts are UTF-8 in any locale
             }
         }
-        return new CommandLine.RunLast().execute(parsed);
+        return isAgents && Qf.asksForJson(parsed.originalArgs())
+                ? withJsonError(parsed, last)
+                : new CommandLine.RunLast().execute(parsed);
+    }
+
+    /** The agent's commands end a failure with a message on standard error, which this adds to their JSON. */
+    private int withJsonError(ParseResult parsed, CommandLine command) {
+        PrintWriter out = command.getOut();
+        PrintWriter err = command.getErr();
+        StringWriter printed = new StringWriter();
+        LastMessage said = new LastMessage(err);
+        Stream.of(agent, command)
+                .forEach(one -> one.setOut(new PrintWriter(printed)).setErr(said));
+        int exit;
+        try {
+            exit = new CommandLine.RunLast().execute(parsed);
+        } finally {
+            Stream.of(agent, command).forEach(one -> one.setOut(out).setErr(err));
+        }
+        String text = printed.toString();
+        if (exit >= Exit.USAGE || (exit != Exit.OK && text.isBlank())) {
+            JsonObject error = new CliFault(exit, said.text.replaceFirst("^qf[a-z -]*: ", "")).json();
+            text = withError(text, error) + "\n";
+        }
+        out.append(text).flush();
+        return exit;
+    }
+
+    private static String withError(String printed, JsonObject error) {
+        try {
+            return new JsonObject(printed).put("error", error).encodePrettily();
+        } catch (DecodeException notOneObject) {
+            return printed + JsonObject.of("error", error).encode();
+        }
+    }
+
+    private static final class LastMessage extends PrintWriter {
+        String text = "";
+
+        LastMessage(PrintWriter err) {
+            super(err, true);
+        }
+
+        @Override
+        public void println(String message) {
+            text = message.replaceAll("\\s*\n\\s*", " ");
+            super.println(message);
+        }
     }
 
     private static void askForJson(CommandLine command) {

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Who starts or stops something, and why. */
+/** The options {@code --by} and {@code --why}, so that the history can tell who started or stopped a VM, and why. */
 final class AuditOptions {
     @Mixin
     ByOption by = new ByOption();

@@ -1,21 +1,18 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.Balance;
-import io.quorumfence.coordinator.view.IntentState;
-import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.protocol.Balance;
+import io.quorumfence.coordinator.protocol.IntentState;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.terminal.Terminal;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code qf cell balance}. It asks for one move at a time, so a command that is killed leaves no queue behind. */
 @Command(
@@ -23,13 +20,8 @@ import picocli.CommandLine.Spec;
         description = "Shows the migrations that restore the placement rules, make each host's loss fit and even out"
                 + " the load. Then asks, and carries them out. Exit code 1 if a rule or a loss stays unresolved,"
                 + " 3 if the cell is busy or a VM cannot move, 4 if one is still moving.")
-final class BalanceCommand implements Callable<Integer> {
-
+final class BalanceCommand extends Subcommand.InCell {
     private static final Duration PLAN_LIMIT = Duration.ofMinutes(3);
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
 
     @Option(names = "--dry-run", description = "only show the migrations")
     private boolean dryRun;
@@ -40,20 +32,15 @@ final class BalanceCommand implements Callable<Integer> {
     private boolean yes;
 
     @Mixin
-    private CellOption cell = new CellOption();
-
-    @Mixin
     private MoveWait wait = new MoveWait();
 
     @Override
-    public Integer call() throws InterruptedException {
-        Qf qf = RecoveryScreens.root(spec);
+    int run() throws InterruptedException {
         long waitNs = wait.limitNs();
-        CoordinatorClient.Answer answer = qf.client().look("/v1/balance" + Text.inCell(cell.name), PLAN_LIMIT);
-        if (answer.status() != 200) {
-            throw Received.fault(answer, "NOT BALANCED: ");
-        }
-        Received<Balance> received = Received.of(answer.body(), Balance.class);
+        Received<Balance> received = qf.client()
+                .look(inCell("/v1/balance"), PLAN_LIMIT)
+                .expect("NOT BALANCED: ", 200)
+                .as(Balance.class);
         Balance plan = received.value();
         received.print(qf, lines(plan));
         if (!dryRun && !plan.moves().isEmpty()) {
@@ -64,9 +51,9 @@ final class BalanceCommand implements Callable<Integer> {
             }
             Wait waiting = new Wait(qf, waitNs);
             for (Balance.Move move : plan.moves()) {
-                carryOut(qf, plan, move, waiting);
+                carryOut(plan, move, waiting);
             }
-            say(qf, (plan.unresolved().isEmpty() ? "BALANCED" : "PARTLY BALANCED") + ": " + migrations + " done");
+            say((plan.unresolved().isEmpty() ? "BALANCED" : "PARTLY BALANCED") + ": " + migrations + " done");
         }
         return plan.unresolved().isEmpty() ? Exit.OK : Exit.DEGRADED;
     }
@@ -102,7 +89,7 @@ final class BalanceCommand implements Callable<Integer> {
         return now + " %" + (now == after ? "" : " -> " + after + " %");
     }
 
-    private void carryOut(Qf qf, Balance plan, Balance.Move move, Wait waiting) throws InterruptedException {
+    private void carryOut(Balance plan, Balance.Move move, Wait waiting) throws InterruptedException {
         PlannedVm first = move.vms().get(0);
         String to = String.valueOf(first.destination());
 
@@ -113,14 +100,12 @@ final class BalanceCommand implements Callable<Integer> {
         CoordinatorClient.Answer answer = new Wait(qf, Long.MAX_VALUE)
                 .until(Wait.PATIENCE, () -> {
                     var tried = qf.client()
-                            .post("/v1/vms/" + first.vm() + "/balance" + Text.inCell(cell.name), step, Duration.ZERO);
+                            .post("/v1/vms/" + first.vm() + "/balance" + Text.inCell(cell), step, Duration.ZERO);
                     return new Wait.Look<>(tried, tried.status() != 409, true, List.of());
                 })
                 .value();
-        if (answer.status() != 200) {
-            throw Received.fault(answer, "BALANCE STOPPED before " + names + ": ");
-        }
-        Wait.Look<IntentState> result = waiting.forIntent(answer, cell.name);
+        answer.expect("BALANCE STOPPED before " + names + ": ", 200);
+        Wait.Look<IntentState> result = waiting.forIntent(answer, cell);
         if (result.exit() == Exit.PENDING) {
             throw new CliFault(
                     Exit.PENDING,
@@ -132,10 +117,10 @@ final class BalanceCommand implements Callable<Integer> {
                     Text.printable("BALANCE STOPPED: VM " + first.name() + ": "
                             + result.value().detail()));
         }
-        say(qf, "MIGRATED: " + names + " to " + to);
+        say("MIGRATED: " + names + " to " + to);
     }
 
-    private static void say(Qf qf, String line) {
+    private void say(String line) {
         if (!qf.wantsJson()) {
             Text.print(qf, new JsonObject(), List.of(line));
         }

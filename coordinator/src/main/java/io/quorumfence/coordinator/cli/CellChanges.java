@@ -1,10 +1,13 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.live.VmStories;
-import io.quorumfence.coordinator.view.Hosts;
-import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.coordinator.protocol.CellStatus;
+import io.quorumfence.coordinator.protocol.Finding;
+import io.quorumfence.coordinator.protocol.Hosts;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.VmState;
+import io.quorumfence.coordinator.status.VmStories;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.Severity;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +15,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Compares successive snapshots of one cell and describes what changed. */
+/** Compares successive snapshots of one cell, so that {@code qf watch} prints only what has changed. */
 final class CellChanges {
     private static final Pattern DURATION = Pattern.compile("\\d[\\d.]* (ms|s|min|h)\\b");
 
@@ -24,19 +27,34 @@ final class CellChanges {
     /** The first snapshot yields only the state of the cell and its hosts, not every VM and old claim. */
     List<String> next(Hosts.CellHosts cell, List<VmCondition> vms) {
         Map<String, Fact> now = new LinkedHashMap<>();
-        add(now, "Cell " + cell.cell() + " is " + cell.verdict().word() + ".", "");
-        List<String> hosts = cell.hosts().stream().map(Explanations::hostState).toList();
+        CellStatus status = cell.status();
+        List<Finding> findings = Text.orNone(status.findings());
+        now.put(
+                status.verdict()
+                        + findings.stream().findFirst().map(CellChanges::key).orElse(""),
+                new Fact(
+                        Phrases.joined(
+                                "Cell " + cell.cell() + " is "
+                                        + status.verdict().word() + ".",
+                                status.summary().get(0),
+                                Text.after("Next: ", status.nextStep())),
+                        ""));
+        List<String> hosts =
+                cell.hosts().stream().map(host -> host.condition().text()).toList();
         hosts.forEach(text -> add(now, text, ""));
-        cell.problems().stream()
-                .filter(problem -> !hosts.contains(problem))
-                .forEach(problem -> add(now, "Problem: " + problem, "Cleared: " + problem));
-        ClusterLines.of(cell.hosts()).forEach(line -> add(now, line, ""));
+        findings.stream()
+                .filter(finding -> finding.severity() != Severity.INFO && !hosts.contains(finding.text()))
+                .forEach(finding -> {
+                    String line = finding.text() + " [" + finding.code() + "]";
+                    now.putIfAbsent(key(finding), new Fact("Problem: " + line, "Cleared: " + line));
+                });
+        HostScreens.cluster(cell.hosts()).forEach(line -> add(now, line, ""));
         int overview = now.size();
         cell.claims().forEach(claim -> add(now, Explanations.claim(claim), ""));
         for (VmCondition vm : vms) {
             now.put(vm.vm(), new Fact("", vm.name() + " has stopped."));
             now.put(
-                    vm.vm() + vm.state() + vm.host(),
+                    vm.vm() + vm.stateText() + vm.host(),
                     new Fact(
                             Phrases.joined(VmStories.headline(vm), vm.state() == VmState.DOWN ? vm.reason() : ""), ""));
         }
@@ -54,7 +72,12 @@ final class CellChanges {
                 .map(Map.Entry::getValue);
     }
 
-    /** A problem whose age grows is still the same problem. */
+    /** A finding whose age or list of VMs changes is still the same one. */
+    private static String key(Finding finding) {
+        return finding.code() + " " + finding.host();
+    }
+
+    /** A statement whose age grows is still the same one. */
     private static void add(Map<String, Fact> facts, String begins, String ends) {
         facts.put(DURATION.matcher(begins).replaceAll(""), new Fact(begins, ends));
     }

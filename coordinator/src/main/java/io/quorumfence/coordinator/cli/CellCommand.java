@@ -1,13 +1,16 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.agents.AgentAddress;
-import io.quorumfence.coordinator.agents.AgentLimits;
-import io.quorumfence.coordinator.agents.HttpAgentCalls;
-import io.quorumfence.coordinator.agents.ReactionAnswer;
+import io.quorumfence.coordinator.cell.AgentAddress;
+import io.quorumfence.coordinator.cell.AgentCalls;
+import io.quorumfence.coordinator.cell.AgentLimits;
+import io.quorumfence.coordinator.cell.AgentReply;
 import io.quorumfence.coordinator.config.ConfigFault;
 import io.quorumfence.coordinator.config.ConfigReader;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.wire.api.AgentRequests;
+import io.quorumfence.wire.api.AgentResponses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -15,20 +18,16 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /**
- * {@code qf cell disarm}, {@code qf cell arm}: each agent by itself, so no quorum and no coordinator is needed. And who
- * belongs to the cell, which the coordinator is asked for.
+ * {@code qf cell}. Its commands {@code disarm} and {@code arm} call each agent directly, so that they work without a
+ * quorum or a coordinator.
  */
 @Command(
         name = "cell",
@@ -46,86 +45,63 @@ import picocli.CommandLine.ParentCommand;
 final class CellCommand {
     private static final long LIMIT_MS = 10_000;
 
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
-
-    Qf qf() {
-        return qf;
-    }
-
     /** Which agents, and in whose name. */
-    static final class Target {
+    abstract static class Switch extends Subcommand.InCell {
         @Option(
                 names = "--config",
                 paramLabel = "FILE",
                 description = "coordinator.yaml with the agents and a certificate; default ${DEFAULT-VALUE}")
-        private Path config = Path.of("/etc/quorumfence/coordinator.yaml");
-
-        @Mixin
-        private CellOption cell = new CellOption();
+        private Path file = Path.of("/etc/quorumfence/coordinator.yaml");
 
         @Option(names = "--host", paramLabel = "HOST", description = "only this host")
         private @Nullable String host;
 
         @Option(names = "--by", paramLabel = "NAME", required = true, description = "who does it; it is journalled")
         private String by = "";
+
+        int switchAll(boolean on) {
+            CoordinatorConfig config = read(file);
+            List<AgentAddress> agents = agents(config, cell, host);
+            List<ReactionAnswer> answers = ask(config, agents, on, by);
+            if (qf.wantsJson()) {
+                JsonArray list = new JsonArray();
+                answers.forEach(answer -> list.add(new JsonObject()
+                        .put("host", answer.host().value())
+                        .put("done", answer.done())
+                        .put("text", answer.text())));
+                qf.out()
+                        .println(new JsonObject()
+                                .put("on", on)
+                                .put("hosts", list)
+                                .encodePrettily());
+            } else {
+                String done = on ? "ARMED     " : "DISARMED  ";
+                answers.forEach(answer ->
+                        qf.out().println((answer.done() ? done : "NOT DONE  ") + answer.host() + ": " + answer.text()));
+            }
+            qf.out().flush();
+            return answers.stream().allMatch(ReactionAnswer::done) ? Exit.OK : Exit.DEGRADED;
+        }
     }
 
-    /** Off. */
     @Command(
             name = "disarm",
             description = "Turns self-fencing off on a cell's hosts. Exit code 0 if all hosts did, else 1.")
-    static final class Disarm implements Callable<Integer> {
-        @ParentCommand
-        @SuppressWarnings("NullAway.Init")
-        private CellCommand parent;
-
-        @CommandLine.Mixin
-        private Target target = new Target();
-
+    static final class Disarm extends Switch {
         @Override
-        public Integer call() {
-            return parent.all(target, false);
+        int run() {
+            return switchAll(false);
         }
     }
 
-    /** On. */
     @Command(
             name = "arm",
             description = "Turns self-fencing on again on a cell's hosts. Exit code 0 if all hosts did, else 1.")
-    static final class Arm implements Callable<Integer> {
-        @ParentCommand
-        @SuppressWarnings("NullAway.Init")
-        private CellCommand parent;
-
-        @CommandLine.Mixin
-        private Target target = new Target();
-
+    static final class Arm extends Switch {
         @Override
-        public Integer call() {
-            return parent.all(target, true);
+        int run() {
+            return switchAll(true);
         }
-    }
-
-    private int all(Target target, boolean on) {
-        CoordinatorConfig config = read(target.config);
-        List<AgentAddress> agents = agents(config, target);
-        List<ReactionAnswer> answers = ask(config, agents, on, target.by);
-        if (qf.wantsJson()) {
-            JsonArray list = new JsonArray();
-            answers.forEach(answer -> list.add(new JsonObject()
-                    .put("host", answer.host().value())
-                    .put("done", answer.done())
-                    .put("text", answer.text())));
-            qf.out().println(new JsonObject().put("on", on).put("hosts", list).encodePrettily());
-        } else {
-            String done = on ? "ARMED     " : "DISARMED  ";
-            answers.forEach(answer ->
-                    qf.out().println((answer.done() ? done : "NOT DONE  ") + answer.host() + ": " + answer.text()));
-        }
-        qf.out().flush();
-        return answers.stream().allMatch(ReactionAnswer::done) ? Exit.OK : Exit.DEGRADED;
     }
 
     private static CoordinatorConfig read(Path file) {
@@ -136,16 +112,15 @@ final class CellCommand {
         }
     }
 
-    private static List<AgentAddress> agents(CoordinatorConfig config, Target target) {
+    private static List<AgentAddress> agents(CoordinatorConfig config, @Nullable String cell, @Nullable String host) {
         Map<CellId, List<AgentAddress>> cells = config.cells();
-        if (target.cell.name == null && cells.size() != 1) {
+        if (cell == null && cells.size() != 1) {
             throw new CliFault(Exit.USAGE, "--cell is missing; the file names " + cells.keySet());
         }
         List<AgentAddress> agents = cells.entrySet().stream()
-                .filter(entry ->
-                        target.cell.name == null || entry.getKey().value().equals(target.cell.name))
+                .filter(entry -> cell == null || entry.getKey().value().equals(cell))
                 .flatMap(entry -> entry.getValue().stream())
-                .filter(agent -> target.host == null || agent.host().value().equals(target.host))
+                .filter(agent -> host == null || agent.host().value().equals(host))
                 .toList();
         if (agents.isEmpty()) {
             throw new CliFault(Exit.USAGE, "the file names no such cell or host");
@@ -157,10 +132,12 @@ final class CellCommand {
             CoordinatorConfig config, List<AgentAddress> agents, boolean on, String by) {
         Vertx vertx = Vertx.vertx();
         try {
-            HttpAgentCalls calls = new HttpAgentCalls(
+            AgentCalls calls = new AgentCalls(
                     vertx, config.tls(), new AgentLimits(5_000, LIMIT_MS, LIMIT_MS, 1), System::nanoTime);
-            List<Future<ReactionAnswer>> asked =
-                    agents.stream().map(agent -> calls.reaction(agent, on, by)).toList();
+            List<Future<ReactionAnswer>> asked = agents.stream()
+                    .map(agent -> calls.order(agent, AgentRequests.REACTION, new AgentRequests.Reaction(on, by))
+                            .map(ReactionAnswer::of))
+                    .toList();
             Future.join(asked).toCompletionStage().toCompletableFuture().get(2 * LIMIT_MS, TimeUnit.MILLISECONDS);
             return asked.stream().map(Future::result).toList();
         } catch (InterruptedException e) {
@@ -170,6 +147,23 @@ final class CellCommand {
             throw new CliFault(Exit.UNAVAILABLE, "no answer in time: " + e.getMessage());
         } finally {
             vertx.close();
+        }
+    }
+
+    /** What an agent answered to its switch, with one line for people. */
+    private record ReactionAnswer(HostId host, boolean done, String text) {
+        static ReactionAnswer of(AgentReply<AgentResponses.Reaction> reply) {
+            AgentResponses.Reaction now = reply.body();
+            if (now == null) {
+                return new ReactionAnswer(reply.agent(), false, reply.trouble());
+            }
+            String still = Boolean.TRUE.equals(now.owed()) && "disarmed".equals(now.inForce())
+                    ? "; it still fences itself until its peers have seen the change"
+                    : "";
+            // An older agent says nothing of it.
+            boolean forgotten = Boolean.FALSE.equals(now.kept());
+            String until = forgotten ? ", but its local disk has not kept that: the next boot may not know of it" : "";
+            return new ReactionAnswer(reply.agent(), !forgotten, "in force: " + now.inForce() + until + still);
         }
     }
 }

@@ -1,39 +1,27 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.CloudStackReport;
-import io.quorumfence.coordinator.view.Event;
+import io.quorumfence.coordinator.protocol.CloudStackReport;
+import io.quorumfence.coordinator.protocol.Event;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.ParentCommand;
 
-/** {@code qf cloudstack}. */
+/** {@code qf cloudstack}: shows an operator whether CloudStack is set up to restart VMs, and which still wait. */
 @Command(
         name = "cloudstack",
         description = "Checks CloudStack, and shows VMs to restart and the latest calls. Exit code 1 for a problem.")
-final class CloudStackCommand implements Callable<Integer> {
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
-
-    @Mixin
-    private CellOption cell = new CellOption();
-
+final class CloudStackCommand extends Subcommand.InCell {
     @Override
-    public Integer call() {
-        Received<CloudStackReport> page =
-                Received.get(qf, "/v1/cloudstack" + Text.inCell(cell.name), CloudStackReport.class);
+    int run() {
+        Received<CloudStackReport> page = qf.get(inCell("/v1/cloudstack"), CloudStackReport.class);
         if (page.value().cells().isEmpty()) {
             throw new CliFault(
                     Exit.USAGE,
-                    "this coordinator runs with no cloudstack section"
-                            + (cell.name == null ? "" : " for cell " + cell.name));
+                    "this coordinator runs with no cloudstack section" + (cell == null ? "" : " for cell " + cell));
         }
-        return CellPages.show(qf, page, page.value().cells(), CloudStackCommand::isWell, this::lines);
+        return show(page, page.value().cells(), CloudStackCommand::isWell, this::lines);
     }
 
     private static boolean isWell(CloudStackReport.CellFindings cell) {
@@ -49,7 +37,7 @@ final class CloudStackCommand implements Callable<Integer> {
             }
         }
         String path = "/v1/events" + Text.inCell(checked.cell()) + "&kind=cloudstack&limit=20";
-        List<Event> events = Received.get(qf, path, Event.Events.class).value().events();
+        List<Event> events = qf.read(path, Event.Events.class).events();
         lines.add(events.isEmpty() ? "no calls so far" : "latest calls, newest first");
         for (Event event : events) {
             String vm = event.vm() == null ? "" : "VM " + Text.vm(event.vm(), event.vmName()) + ": ";

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
@@ -34,19 +33,29 @@ final class CommandTree {
             AlertCommand.class,
             CloudStackCommand.class,
             PowerCommand.class,
-            StartRequestCommand.class,
-            FenceRequestCommand.class,
-            CancelCommand.class,
+            RequestCommands.Start.class,
+            RequestCommands.Fence.class,
+            RequestCommands.Cancel.class,
             RedeemCommand.class,
             PermitCommand.class,
             DecisionsCommand.class,
             EventsCommand.class,
-            TokenCommand.class);
+            TokenCommand.class,
+            NameCompletion.class);
 
     private static final List<String> DAILY =
             List.of("status", "hosts", "vms", "explain", "watch", "host", "vm", "cell", "doctor", "help");
-    private static final List<String> FOR_PROGRAMS =
-            List.of("start-request", "fence-request", "cancel", "redeem", "permit", "decisions", "generate-completion");
+    /** Only qf help --all lists them. */
+    private static final List<String> FOR_PROGRAMS = List.of(
+            "start-request",
+            "fence-request",
+            "cancel",
+            "redeem",
+            "permit",
+            "decisions",
+            "replay",
+            "record",
+            "generate-completion");
 
     /** They keep working, but qf cell apply has taken their place in the help. */
     private static final Set<String> SUPERSEDED = Set.of("qf cell add-host", "qf cell remove-host");
@@ -68,7 +77,7 @@ final class CommandTree {
         COMMANDS.stream()
                 .filter(type -> !root.getSubcommands().containsKey(name(type)))
                 .forEach(root::addSubcommand);
-        root.addSubcommand(HelpCommand.class).addSubcommand(AutoComplete.GenerateCompletion.class);
+        root.addSubcommand(HelpCommand.class).addSubcommand(CompletionScript.class);
         Optional.ofNullable(System.getProperty(AGENT))
                 .map(Path::of)
                 .flatMap(AgentCommands::load)
@@ -118,7 +127,7 @@ final class CommandTree {
                 .toList();
         return section(help, "Daily commands", DAILY)
                 + section(help, "Checks, set-up and repair", others)
-                + section(help, "For scripts and cloud managers", FOR_PROGRAMS)
+                + "\nqf help --all also has the commands for cloud managers and developers.\n"
                 + "\nOptions of every command:\n";
     }
 

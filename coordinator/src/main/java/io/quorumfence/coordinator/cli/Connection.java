@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.cli.CoordinatorClient.Answer;
-import io.quorumfence.coordinator.view.IntentState;
+import io.quorumfence.coordinator.protocol.IntentState;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.JacksonCodec;
@@ -105,7 +105,8 @@ final class Connection {
         }
         if (failure instanceof SSLException) {
             return "TLS with " + base + " failed; name its authority with --coordinator-ca or QF_CA, and use a name"
-                    + " that its certificate lists: " + failure.getMessage();
+                    + " that its certificate lists: "
+                    + String.valueOf(failure.getMessage()).replaceFirst(".*Exception: ", "");
         }
         return "the coordinator at " + base + " broke off: " + failure.getMessage();
     }

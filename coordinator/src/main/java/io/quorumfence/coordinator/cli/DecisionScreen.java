@@ -1,10 +1,13 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.core.RecoveryRaces;
-import io.quorumfence.coordinator.view.Decisions;
-import io.quorumfence.coordinator.view.FenceVerdict;
-import io.quorumfence.coordinator.view.Observation;
-import io.quorumfence.coordinator.view.StartAnswer;
+import io.quorumfence.coordinator.gate.core.RecoveryRaces;
+import io.quorumfence.coordinator.protocol.BatchAnswer;
+import io.quorumfence.coordinator.protocol.Decisions;
+import io.quorumfence.coordinator.protocol.FenceVerdict;
+import io.quorumfence.coordinator.protocol.Observation;
+import io.quorumfence.coordinator.protocol.Outcome;
+import io.quorumfence.coordinator.protocol.Problem;
+import io.quorumfence.coordinator.protocol.StartAnswer;
 import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,8 +48,8 @@ final class DecisionScreen {
         List<String> lines = new ArrayList<>();
         String detail = Text.naming(answer.detail(), answer.vm(), answer.vmName());
         if (answer.verdict().equals("ALLOW")) {
-            lines.add("ALLOW (" + answer.reason() + ", " + answer.level() + ")" + after(answer.decidedInMs()) + ": "
-                    + detail);
+            lines.add("ALLOW (" + answer.reason() + ", " + Phrases.words(String.valueOf(answer.level())) + ")"
+                    + after(answer.decidedInMs()) + ": " + detail);
             lines.add(
                     Boolean.TRUE.equals(answer.hooksEnforce())
                             ? "  the libvirt hooks enforce a single start of each VM"
@@ -120,5 +123,35 @@ final class DecisionScreen {
             lines.add("    " + (act.why().isEmpty() ? "" : act.why() + "; ") + act.detail());
         }
         return lines.isEmpty() ? List.of("no decisions yet") : lines;
+    }
+
+    /** The answers of many requests: a count first, then a line each. */
+    static List<String> of(BatchAnswer batch) {
+        List<String> lines = new ArrayList<>();
+        List<String> counts = new ArrayList<>();
+        batch.counts().forEach((verdict, count) -> counts.add(count + " " + verdict));
+        lines.add(counts.isEmpty() ? "no VMs" : String.join(", ", counts));
+        batch.results().forEach(result -> lines.add("  " + line(result.answer()) + " [" + result.id() + "]"));
+        if (batch.id() != null) {
+            lines.add("ask again with --request-id " + batch.id());
+        }
+        return lines;
+    }
+
+    private static String line(Outcome outcome) {
+        if (!(outcome instanceof StartAnswer answer)) {
+            Problem problem = (Problem) outcome;
+            return "NOT ASKED (" + problem.code() + "): " + problem.detail();
+        }
+        String head = answer.verdict() + " (" + answer.reason() + ") VM "
+                + Text.vm(answer.request().vm(), answer.vmName());
+        StartAnswer.Grant permit = answer.permit();
+        if (permit != null) {
+            return head + " on " + permit.destination() + ", permit " + permit.id() + ", "
+                    + Phrases.words(permit.stage())
+                    + ", redeem at " + Objects.requireNonNullElse(permit.redeemUrl(), "its agent");
+        }
+        return head + (answer.place() == null ? "" : ", place " + answer.place() + " in the queue") + ": "
+                + Text.naming(detail(answer), answer.request().vm(), answer.vmName());
     }
 }

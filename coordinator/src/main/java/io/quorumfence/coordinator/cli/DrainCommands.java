@@ -1,10 +1,10 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Receipts;
-import io.quorumfence.coordinator.view.Recovery;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.Receipts;
+import io.quorumfence.coordinator.protocol.Recovery;
+import io.quorumfence.coordinator.protocol.Requests;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -12,14 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code qf host drain|resume|return HOST}. */
 final class DrainCommands {
@@ -28,24 +25,16 @@ final class DrainCommands {
     private DrainCommands() {}
 
     /** The options of both commands. */
-    static final class Change {
-        @Mixin
-        @SuppressWarnings("NullAway.Init")
-        private NamedHost host;
-
+    abstract static class Change extends Subcommand.OnHost {
         @Mixin
         private ByOption by = new ByOption();
 
         @Option(names = "--why", paramLabel = "TEXT", description = "shown by qf recovery")
         private String why = "";
 
-        Received<Receipts.DrainState> send(Qf qf, String action, @Nullable Boolean returnVms) {
-            return Received.change(
-                    qf,
-                    host.path(action),
-                    new Requests.DrainChange(by.name, why, returnVms),
-                    Receipts.DrainState.class,
-                    "");
+        Received<Receipts.DrainState> send(String action, @Nullable Boolean returnVms) {
+            return qf.change(
+                    path(action), new Requests.DrainChange(by.name, why, returnVms), Receipts.DrainState.class, "");
         }
     }
 
@@ -54,27 +43,17 @@ final class DrainCommands {
             description =
                     "Live-migrates a host's VMs away and keeps the host out of placement. Waits until it is empty;"
                             + " exit code 3 if VMs cannot move, 4 if they are still moving.")
-    static final class Drain implements Callable<Integer> {
-
+    static final class Drain extends Change {
         /** A drain that is repeated clears old failures, and the agents' reports take a moment to show that. */
         private static final Duration STUCK = Duration.ofSeconds(3);
-
-        @Spec
-        @SuppressWarnings("NullAway.Init")
-        private CommandSpec spec;
-
-        @Mixin
-        @SuppressWarnings("NullAway.Init")
-        private Change change;
 
         @Mixin
         private MoveWait wait = new MoveWait();
 
         @Override
-        public Integer call() throws InterruptedException {
-            Qf qf = RecoveryScreens.root(spec);
+        int run() throws InterruptedException {
             Wait waiting = new Wait(qf, wait.limitNs());
-            Received<Receipts.DrainState> answer = change.send(qf, "/drain", null);
+            Received<Receipts.DrainState> answer = send("/drain", null);
             String host = answer.value().host();
             Wait.Look<Recovery.CellRecovery> end = waiting.until(
                     STUCK, () -> look(MoveWait.look(qf, answer.value().cell()), host));
@@ -142,15 +121,7 @@ final class DrainCommands {
     @Command(
             name = "resume",
             description = "Puts a drained host back into placement, and waits for the VMs that return." + RETURN_CODES)
-    static final class Resume implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init")
-        private CommandSpec spec;
-
-        @Mixin
-        @SuppressWarnings("NullAway.Init")
-        private Change change;
-
+    static final class Resume extends Change {
         @Mixin
         private MoveWait wait = new MoveWait();
 
@@ -161,10 +132,9 @@ final class DrainCommands {
         private @Nullable Boolean returnVms;
 
         @Override
-        public Integer call() throws InterruptedException {
-            Qf qf = RecoveryScreens.root(spec);
+        int run() throws InterruptedException {
             Wait waiting = new Wait(qf, wait.limitNs());
-            Received<Receipts.DrainState> answer = change.send(qf, "/resume", returnVms);
+            Received<Receipts.DrainState> answer = send("/resume", returnVms);
             List<String> lines =
                     new ArrayList<>(List.of("RESUMED: host " + answer.value().host() + " takes VMs again"));
             int started = awaitStarts(qf, answer.value(), lines, waiting);
@@ -196,25 +166,19 @@ final class DrainCommands {
             name = "return",
             description =
                     "Live-migrates back the VMs that a failure or a drain has moved away from a host." + RETURN_CODES)
-    static final class Return implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init")
-        private CommandSpec spec;
-
-        @Mixin
-        @SuppressWarnings("NullAway.Init")
-        private NamedHost host;
-
+    static final class Return extends Subcommand.OnHost {
         @Mixin
         private MoveWait wait = new MoveWait();
 
         @Override
-        public Integer call() throws InterruptedException {
-            Qf qf = RecoveryScreens.root(spec);
+        int run() throws InterruptedException {
             Wait waiting = new Wait(qf, wait.limitNs());
             return awaitReturns(
                     qf,
-                    Received.change(qf, host.path("/return"), new JsonObject(), Receipts.DrainState.class, ""),
+                    qf.client()
+                            .post(path("/return"), new JsonObject(), Duration.ZERO)
+                            .expect("", 200)
+                            .as(Receipts.DrainState.class),
                     List.of(),
                     waiting);
         }

@@ -1,20 +1,17 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.config.Spans;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.config.DurationText;
+import io.quorumfence.coordinator.protocol.Requests;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code qf host evacuate HOST}: start requests for all VMs of a lost host. */
 @Command(
@@ -22,15 +19,7 @@ import picocli.CommandLine.ParentCommand;
         description = "Requests a permit for every VM of a failed host. Repeat it with the same --request-id to follow"
                 + " the requests. Exit code 0 all allowed, 3 one was refused, 4 one is pending."
                 + " It moves no VM: to empty a running host, use qf host drain.")
-final class EvacuateCommand implements Callable<Integer> {
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private HostCommand parent;
-
-    @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private NamedHost host;
-
+final class EvacuateCommand extends Subcommand.OnHost {
     @Option(
             names = "--to",
             required = true,
@@ -64,7 +53,7 @@ final class EvacuateCommand implements Callable<Integer> {
     private @Nullable String wait;
 
     @Override
-    public Integer call() {
+    int run() {
         Map<String, Integer> priorities = new LinkedHashMap<>();
         first.forEach(vm -> priorities.put(vm, Math.min(priority + 1, 1_000)));
         JsonObject body = ApiJson.object(new Requests.Evacuation(
@@ -76,8 +65,8 @@ final class EvacuateCommand implements Callable<Integer> {
                 priorities.isEmpty() ? null : priorities,
                 siblings.isEmpty() ? null : siblings,
                 wait));
-        String path = host.path("/evacuations");
-        Duration limit = wait == null ? Duration.ZERO : Spans.parse(wait).orElse(Duration.ZERO);
-        return BatchScreen.print(parent.qf(), parent.qf().client().post(path, body, limit));
+        String path = path("/evacuations");
+        Duration limit = wait == null ? Duration.ZERO : DurationText.read(wait).orElse(Duration.ZERO);
+        return RequestCommands.printBatch(qf, qf.client().post(path, body, limit));
     }
 }

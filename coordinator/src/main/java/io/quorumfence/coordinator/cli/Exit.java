@@ -11,6 +11,7 @@ final class Exit {
     static final int UNAVAILABLE = 69;
     static final int SOFTWARE = 70;
     static final int NOT_PERMITTED = 77;
+    static final int CONFIG = 78;
 
     private Exit() {}
 }

@@ -1,17 +1,16 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.Decisions;
-import io.quorumfence.coordinator.view.FenceVerdict;
-import io.quorumfence.coordinator.view.HostDetail;
-import io.quorumfence.coordinator.view.StartAnswer;
-import io.quorumfence.coordinator.view.VmStory;
+import io.quorumfence.coordinator.protocol.Decisions;
+import io.quorumfence.coordinator.protocol.FenceVerdict;
+import io.quorumfence.coordinator.protocol.HostDetail;
+import io.quorumfence.coordinator.protocol.StartAnswer;
+import io.quorumfence.coordinator.protocol.VmStory;
 import io.vertx.core.json.JsonObject;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -22,25 +21,25 @@ final class ExplainCommand {
     private static final String HISTORY = "/v1/decisions?limit=1000";
 
     @ParentCommand
-    @SuppressWarnings("NullAway.Init")
     private Qf qf;
 
     @Command(name = "host", description = "The host's state, who sees it, and whether it can be fenced.")
-    void host(@Mixin NamedHost host) {
-        print(Explanations.host(
-                Received.get(qf, host.path(""), HostDetail.class).value()));
+    void host(
+            @Parameters(paramLabel = "HOST") String host,
+            @Option(names = "--cell", paramLabel = "CELL", description = "only this cell, if there are several")
+                    @Nullable
+                    String cell) {
+        print(Explanations.host(qf.read("/v1/hosts/" + Text.encoded(host) + Text.inCell(cell), HostDetail.class)));
     }
 
     @Command(name = "vm", description = "The VM's state, the reason and next step if it is down, and its history.")
     void vm(
             @Parameters(paramLabel = "VM", description = "UUID or name") String named,
             @Option(names = "--cell", paramLabel = "CELL") @Nullable String cell) {
-        CoordinatorClient.Answer answer = qf.client().look("/v1/vms/" + Text.encoded(named) + Text.inCell(cell));
-        if (answer.status() != 200) {
-            throw CoordinatorClient.fault(answer);
-        }
-        List<String> lines =
-                Explanations.vm(Received.of(answer.body(), VmStory.class).value(), ZoneId.systemDefault());
+        CoordinatorClient.Answer answer = qf.client()
+                .look("/v1/vms/" + Text.encoded(named) + Text.inCell(cell))
+                .ok();
+        List<String> lines = Explanations.vm(answer.value(VmStory.class), ZoneId.systemDefault());
         Text.print(qf, explanation(lines).put("story", answer.body()), lines);
     }
 
@@ -51,7 +50,7 @@ final class ExplainCommand {
         CoordinatorClient.Answer history = client.look(HISTORY);
         List<Judged> verdicts = new ArrayList<>();
         if (history.status() == 200) {
-            Judged.all(Received.of(history.body(), Decisions.class).value()).stream()
+            Judged.all(history.value(Decisions.class)).stream()
                     .filter(row -> row.id().equals(id))
                     .forEach(verdicts::add);
         } else {
@@ -71,13 +70,11 @@ final class ExplainCommand {
             CoordinatorClient.Answer answer = client.look(path + Text.encoded(id));
             if (!answer.text("verdict").isEmpty()) {
                 return path.contains("fence")
-                        ? Judged.of(
-                                Received.of(answer.body(), FenceVerdict.class).value())
-                        : Judged.of(
-                                Received.of(answer.body(), StartAnswer.class).value());
+                        ? Judged.of(answer.value(FenceVerdict.class))
+                        : Judged.of(answer.value(StartAnswer.class));
             }
             if (answer.status() != 404) {
-                throw CoordinatorClient.fault(answer);
+                throw answer.fault();
             }
         }
         throw new CliFault(Exit.USAGE, "this coordinator knows no request '" + id + "'; see qf decisions");

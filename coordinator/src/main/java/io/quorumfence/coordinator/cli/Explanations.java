@@ -1,16 +1,16 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
-import io.quorumfence.coordinator.view.Alert;
-import io.quorumfence.coordinator.view.Claim;
-import io.quorumfence.coordinator.view.Host;
-import io.quorumfence.coordinator.view.HostCondition;
-import io.quorumfence.coordinator.view.HostDetail;
-import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.SelfFencing;
-import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmState;
-import io.quorumfence.coordinator.view.VmStory;
+import io.quorumfence.coordinator.protocol.Alert;
+import io.quorumfence.coordinator.protocol.Claim;
+import io.quorumfence.coordinator.protocol.Host;
+import io.quorumfence.coordinator.protocol.HostCondition;
+import io.quorumfence.coordinator.protocol.HostDetail;
+import io.quorumfence.coordinator.protocol.HostState;
+import io.quorumfence.coordinator.protocol.SelfFencing;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.VmState;
+import io.quorumfence.coordinator.protocol.VmStory;
+import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
 import io.quorumfence.model.message.Phrases;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -22,7 +22,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** A host and a VM in plain sentences. */
+/** Words the state of a host or a VM for {@code qf explain}, so that an operator sees the cause and the next step. */
 final class Explanations {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
     private static final int OBSERVERS_MAX = 5;
@@ -33,9 +33,9 @@ final class Explanations {
         VmCondition vm = story.condition();
         List<String> lines = new ArrayList<>(List.of(story.headline()));
         if (!vm.reason().isEmpty()) {
-            lines.add((VmOutlook.isAboutRisk(vm.code()) ? "Risk: " : "Reason: ") + vm.reason());
+            lines.add((VmStatus.isAboutRisk(vm.code()) ? "Risk: " : "Reason: ") + vm.reason());
         }
-        lines.addAll(next(vm.nextStep()));
+        lines.addAll(Text.next(vm.nextStep()));
         lines.addAll(alerts(vm.alerts()));
         HostCondition host = story.host();
         if (host != null && host.state() != HostState.UP) {
@@ -64,15 +64,11 @@ final class Explanations {
         return lines;
     }
 
-    private static List<String> next(String step) {
-        return step.isEmpty() ? List.of() : List.of("Next: " + step);
-    }
-
     private static List<String> alerts(List<Alert> alerts) {
         List<String> lines = new ArrayList<>();
         for (Alert alert : alerts) {
             lines.add("Alert " + alert.code() + ": " + alert.line());
-            lines.addAll(StatusScreen.next(alert.nextStep()));
+            lines.addAll(Text.indented(Text.next(alert.nextStep())));
         }
         return lines;
     }
@@ -86,20 +82,14 @@ final class Explanations {
         };
     }
 
-    static String hostState(Host host) {
-        return host.condition().text();
-    }
-
     static List<String> host(HostDetail detail) {
         Host host = detail.summary();
         HostCondition condition = host.condition();
         List<String> lines = new ArrayList<>();
         Optional.ofNullable(detail.incident()).ifPresent(incident -> lines.add(incident.headline()));
-        lines.add(hostState(host));
-        if (condition != null) {
-            lines.addAll(next(condition.nextStep()));
-            lines.addAll(alerts(condition.alerts()));
-        }
+        lines.add(condition.text());
+        lines.addAll(Text.next(condition.nextStep()));
+        lines.addAll(alerts(condition.alerts()));
         if (host.presentVms().isPresent()) {
             lines.add("It has " + (Boolean.TRUE.equals(host.vmsComplete()) ? "" : "at least ")
                     + Phrases.count(host.presentVms().get().size(), "VM") + ". Its lease: " + HostScreens.lease(host)
@@ -142,9 +132,8 @@ final class Explanations {
     /** Empty where there is nothing left to fence. */
     private static Optional<String> selfFencing(Host host) {
         HostCondition condition = host.condition();
-        if (condition == null
-                || Set.of(HostState.FENCED, HostState.SHUT_DOWN, HostState.REMOVED, HostState.EXPECTED)
-                        .contains(condition.state())) {
+        if (Set.of(HostState.FENCED, HostState.SHUT_DOWN, HostState.REMOVED, HostState.EXPECTED)
+                .contains(condition.state())) {
             return Optional.empty();
         }
         return switch (condition.selfFencing()) {

@@ -17,7 +17,6 @@ import picocli.CommandLine.Spec;
 @Command(name = "help", description = "Shows the help of a command, such as qf help cell apply.")
 final class HelpCommand implements Runnable {
     @Spec
-    @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
     @Parameters(paramLabel = "COMMAND")

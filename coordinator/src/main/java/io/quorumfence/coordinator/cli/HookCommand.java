@@ -1,46 +1,27 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.HostReports;
+import io.quorumfence.coordinator.protocol.HostReports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code qf hook status}: whether libvirt starts VMs under claims only, on every host. */
 @Command(name = "hook", description = "The libvirt hook on the hosts.", subcommands = HookCommand.Status.class)
 final class HookCommand {
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
 
     /** One line a host, what it refused last, and the verdict. */
     @Command(
             name = "status",
             description = "Shows the hook's mode and refusals on each host. Exit code 0 if every host enforces, so that"
                     + " no VM can be started twice, by hand or otherwise.")
-    static final class Status implements Callable<Integer> {
+    static final class Status extends Subcommand.InCell {
         private static final int REFUSALS_SHOWN = 10;
 
-        @ParentCommand
-        @SuppressWarnings("NullAway.Init")
-        private HookCommand parent;
-
-        @Mixin
-        private CellOption cell = new CellOption();
-
         @Override
-        public Integer call() {
-            Received<HostReports.HookPage> page =
-                    Received.get(parent.qf, "/v1/hook" + Text.inCell(cell.name), HostReports.HookPage.class);
-            return CellPages.show(
-                    parent.qf,
-                    page,
-                    CellPages.some(page.value().cells(), cell.name),
-                    HostReports.CellHooks::inForce,
-                    Status::lines);
+        int run() {
+            Received<HostReports.HookPage> page = qf.get(inCell("/v1/hook"), HostReports.HookPage.class);
+            return show(page, page.value().cells(), HostReports.CellHooks::inForce, Status::lines);
         }
 
         private static List<String> lines(HostReports.CellHooks cell) {

@@ -1,16 +1,18 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.Host;
-import io.quorumfence.coordinator.view.HostCondition;
-import io.quorumfence.coordinator.view.HostDetail;
-import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.Hosts;
-import io.quorumfence.coordinator.view.Permit;
-import io.quorumfence.coordinator.view.UsageReport;
+import io.quorumfence.coordinator.protocol.Host;
+import io.quorumfence.coordinator.protocol.HostCondition;
+import io.quorumfence.coordinator.protocol.HostDetail;
+import io.quorumfence.coordinator.protocol.HostState;
+import io.quorumfence.coordinator.protocol.Hosts;
+import io.quorumfence.coordinator.protocol.Permit;
+import io.quorumfence.coordinator.protocol.UsageReport;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,7 +38,7 @@ final class HostScreens {
                 cell.recordVersion() == null
                         ? "No agent shows the cell record."
                         : "The cell record is at version " + cell.recordVersion() + ".");
-        lines.addAll(ClusterLines.of(cell.hosts()));
+        lines.addAll(cluster(cell.hosts()));
         cell.claims().forEach(claim -> lines.add(Explanations.claim(claim)));
         lines.addAll(unusedPermits(cell.permits(), cell.hosts()));
         return lines;
@@ -48,7 +50,7 @@ final class HostScreens {
         for (Host host : cell.hosts()) {
             table.row(
                     host.host(),
-                    state(host) + (host.condition().drained() ? ", drained" : ""),
+                    state(host) + drain(host.condition()),
                     vms(host),
                     host.leaseRemainingMs() == null || host.presentVms().isEmpty()
                             ? "-"
@@ -87,6 +89,14 @@ final class HostScreens {
 
     private static String state(Host host) {
         return host.condition().state().word();
+    }
+
+    private static String drain(HostCondition host) {
+        return switch (Objects.requireNonNullElse(host.drain(), host.drained() ? "takes no VMs" : "")) {
+            case "" -> "";
+            case HostCondition.BLOCKED -> ", drain blocked";
+            default -> ", " + host.drain();
+        };
     }
 
     private static String youngest(Host host, Function<Host.Sighting, @Nullable Long> age) {
@@ -149,12 +159,12 @@ final class HostScreens {
         lines.add(state(host).toUpperCase(Locale.ROOT) + "  host " + host.host() + " of cell " + detail.cell());
 
         lines.add("  " + host.condition().text());
-        lines.addAll(Text.indented(StatusScreen.next(host.condition().nextStep())));
+        lines.addAll(Text.indented(Text.indented(Text.next(host.condition().nextStep()))));
         host.condition().alerts().forEach(alert -> lines.add("  ! " + alert.text() + " [" + alert.code() + "]"));
         Explanations.suspension(host.condition()).ifPresent(line -> lines.add("  " + line));
         lines.add("  agent: " + host.agent() + Text.after(", ", host.agentDetail()));
         Optional.ofNullable(detail.own()).ifPresent(own -> lines.addAll(Text.indented(own(host, own))));
-        lines.addAll(Text.indented(ClusterLines.of(List.of(host))));
+        lines.addAll(Text.indented(cluster(List.of(host))));
         lines.addAll(vmLines(detail));
         lines.add("As its peers see it:");
         host.seenBy().forEach(seen -> lines.add("  " + sighting(seen)));
@@ -170,8 +180,8 @@ final class HostScreens {
         lines.add("lease: " + lease(host) + Text.after(", last renewed over ", host.leaseRenewedBy()));
         lines.add("self-fencing: " + terms(own.terms()) + (own.keeper().alive() ? "" : "; the keeper is NOT running"));
         own.storages()
-                .forEach(lane -> lines.add("storage " + lane.id() + ": " + lane.state() + ", last answer "
-                        + Text.age(lane.lastOkAgeMs()) + Text.after(", ", lane.detail())));
+                .forEach(worker -> lines.add("storage " + worker.id() + ": " + worker.state() + ", last answer "
+                        + Text.age(worker.lastOkAgeMs()) + Text.after(", ", worker.detail())));
         return lines;
     }
 
@@ -181,7 +191,7 @@ final class HostScreens {
                 : "none";
     }
 
-    private static String terms(Host.@Nullable Terms terms) {
+    private static String terms(StatusMessage.@Nullable Terms terms) {
         return terms == null
                 ? "unknown"
                 : terms.action() + " within " + Text.span(terms.actMs()) + " after a lease of "
@@ -192,7 +202,7 @@ final class HostScreens {
 
     private static List<String> vmLines(HostDetail detail) {
         Table table = new Table();
-        detail.vmConditions().forEach(vm -> table.row(vm.name(), vm.state().word(), vm.vm()));
+        detail.vmConditions().forEach(vm -> table.row(vm.name(), vm.stateText(), vm.vm()));
         List<String> lines = new ArrayList<>(Text.indented(table.lines()));
         lines.add(
                 0,
@@ -216,7 +226,30 @@ final class HostScreens {
                         : "")
                 + (work == null
                         ? ""
-                        : "; fencing it, stage " + work.stage() + Text.after(", SSH: ", work.ssh())
+                        : "; fencing it, stage " + Phrases.words(work.stage()) + Text.after(", SSH: ", work.ssh())
                                 + Text.after(", ", work.detail()));
+    }
+
+    /** One line for each distinct list of Hazelcast members, so that a split shows, and one for each held lock. */
+    static List<String> cluster(List<Host> hosts) {
+        Map<String, List<String>> reporters = new LinkedHashMap<>();
+        List<String> locks = new ArrayList<>();
+        for (Host host : hosts) {
+            Host.Cluster cluster = host.cluster();
+            if (cluster == null) {
+                continue;
+            }
+            String name = host.host();
+            String members = String.join(", ", cluster.hosts());
+            reporters
+                    .computeIfAbsent(members.isEmpty() ? "not joined" : members, key -> new ArrayList<>())
+                    .add(name);
+            cluster.locksHeld().forEach(suspect -> locks.add(name + " holds the lock for fencing " + suspect));
+        }
+        List<String> lines = new ArrayList<>();
+        reporters.forEach((members, names) -> lines.add("Hazelcast members: " + members
+                + (reporters.size() > 1 ? " (as seen by " + String.join(", ", names) + ")" : "")));
+        lines.addAll(locks);
+        return lines;
     }
 }

@@ -1,13 +1,13 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.core.Reason;
-import io.quorumfence.coordinator.core.RecoveryRaces;
-import io.quorumfence.coordinator.core.Remedies;
-import io.quorumfence.coordinator.view.Decisions;
-import io.quorumfence.coordinator.view.FenceVerdict;
-import io.quorumfence.coordinator.view.Observation;
-import io.quorumfence.coordinator.view.StartAnswer;
-import io.quorumfence.coordinator.view.VmRef;
+import io.quorumfence.coordinator.cell.core.Reason;
+import io.quorumfence.coordinator.cell.core.Remedies;
+import io.quorumfence.coordinator.gate.core.RecoveryRaces;
+import io.quorumfence.coordinator.protocol.Decisions;
+import io.quorumfence.coordinator.protocol.FenceVerdict;
+import io.quorumfence.coordinator.protocol.Observation;
+import io.quorumfence.coordinator.protocol.StartAnswer;
+import io.quorumfence.coordinator.protocol.VmRef;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.Phrases;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.MigrationProgress;
-import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.protocol.MigrationProgress;
+import io.quorumfence.coordinator.protocol.Recovery;
 import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,13 +59,13 @@ final class MigrationLines {
     private static String line(MigrationProgress vm) {
         long percent = 100 * Math.max(0, vm.totalBytes() - vm.remainingBytes()) / Math.max(1, vm.totalBytes());
         Long leftMs = vm.timeLeftMs();
-        String outlook = vm.dirtyBytesPerSecond() == 0
+        String status = vm.dirtyBytesPerSecond() == 0
                 ? "time left unknown"
                 : "not converging: the guest changes " + bytes(vm.dirtyBytesPerSecond()) + "/s";
         return vm.name() + " from " + vm.host() + " to " + vm.destination() + ": " + percent + " % of "
                 + bytes(vm.totalBytes()) + ", " + bytes(vm.bytesPerSecond()) + "/s, "
                 + (vm.throttlePercent() == 0 ? "not throttled" : "throttled by " + vm.throttlePercent() + " %") + ", "
-                + (leftMs == null ? outlook : "about " + duration(leftMs) + " left");
+                + (leftMs == null ? status : "about " + duration(leftMs) + " left");
     }
 
     private static String bytes(long bytes) {

@@ -1,6 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.protocol.Recovery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,8 +19,7 @@ final class MoveWait {
     }
 
     static Recovery.CellRecovery look(Qf qf, @Nullable String cell) {
-        return Received.get(qf, "/v1/recovery" + Text.inCell(cell), Recovery.class)
-                .value()
+        return qf.read("/v1/recovery" + Text.inCell(cell), Recovery.class)
                 .cells()
                 .get(0);
     }

@@ -1,34 +1,23 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.Receipts;
-import io.quorumfence.coordinator.view.Requests;
-import java.time.Duration;
+import io.quorumfence.coordinator.protocol.Receipts;
+import io.quorumfence.coordinator.protocol.Requests;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
-/** {@code qf permit end ID}. */
+/** {@code qf permit end ID}: lets an operator end a VM's permit, which would keep the VM from getting another. */
 @Command(name = "permit", description = "One permit.", subcommands = PermitCommand.End.class)
 final class PermitCommand {
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
 
     /** For a start that has failed. */
     @Command(
             name = "end",
             description = "Ends a permit, so that its VM can get another. A redeemed permit needs --idle, and ends once"
                     + " its destination sees that the VM is not there. Exit code 0 ended, 4 it ends soon.")
-    static final class End implements Callable<Integer> {
-        @ParentCommand
-        @SuppressWarnings("NullAway.Init")
-        private PermitCommand parent;
-
+    static final class End extends Subcommand.InCell {
         @Parameters(paramLabel = "ID", description = "the number of the permit")
         private long id;
 
@@ -36,30 +25,18 @@ final class PermitCommand {
         private boolean idle;
 
         @Mixin
-        private CellOption cell = new CellOption();
-
-        @Mixin
         private ByOption by = new ByOption();
 
         @Override
-        public Integer call() {
-            CoordinatorClient.Answer answer = parent.qf
-                    .client()
-                    .post(
-                            "/v1/permits/" + id + "/end" + Text.inCell(cell.name),
-                            ApiJson.object(new Requests.PermitEnd(by.name, idle)),
-                            Duration.ZERO);
-            if (answer.status() != 200 && answer.status() != 202) {
-                throw Received.fault(answer, "NOT ended: ");
-            }
+        int run() {
+            CoordinatorClient.Answer answer = qf.client()
+                    .post("/v1/permits/" + id + "/end" + Text.inCell(cell), new Requests.PermitEnd(by.name, idle));
+            answer.expect("NOT ended: ", 200, 202);
             boolean ended = answer.status() == 200;
             String line = ended
                     ? "ENDED permit " + id
-                    : "ENDS SOON: "
-                            + Received.of(answer.body(), Receipts.PermitEnding.class)
-                                    .value()
-                                    .detail();
-            Text.print(parent.qf, answer.body(), List.of(line));
+                    : "ENDS SOON: " + answer.value(Receipts.PermitEnding.class).detail();
+            Text.print(qf, answer.body(), List.of(line));
             return ended ? Exit.OK : Exit.PENDING;
         }
     }

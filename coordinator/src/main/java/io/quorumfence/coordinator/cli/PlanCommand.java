@@ -1,47 +1,36 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.Recovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
-/** {@code qf plan --lose|--drain HOST}. */
+/** {@code qf plan --lose|--drain HOST}: shows an operator beforehand where a host's VMs would restart or migrate. */
 @Command(
         name = "plan",
         description = "Where the VMs of a host would restart or migrate. Changes nothing."
                 + " Exit code 1 if one would not fit, or if a storage cannot do without the host.")
-final class PlanCommand implements Callable<Integer> {
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
-
+final class PlanCommand extends Subcommand.InCell {
     @Option(names = "--lose", paramLabel = "HOST", description = "the host to assume lost")
     private @Nullable String lost;
 
     @Option(names = "--drain", paramLabel = "HOST", description = "the host to assume drained")
     private @Nullable String drained;
 
-    @Mixin
-    private CellOption cell = new CellOption();
-
     @Override
-    public Integer call() {
+    int run() {
         String host = lost == null ? drained : lost;
         if (host == null || (lost != null && drained != null)) {
             throw new CliFault(Exit.USAGE, "give either --lose HOST or --drain HOST");
         }
-        Received<Recovery.LossPlan> plan = Received.get(
-                qf,
+        Received<Recovery.LossPlan> plan = qf.get(
                 (lost == null ? "/v1/plan?drain=" : "/v1/plan?lose=")
                         + Text.encoded(host)
-                        + Text.inCell(cell.name).replace('?', '&'),
+                        + Text.inCell(cell).replace('?', '&'),
                 Recovery.LossPlan.class);
         List<PlannedVm> vms = plan.value().vms();
         Table table = new Table().row("VM", "MIB", "TO", "REASON");

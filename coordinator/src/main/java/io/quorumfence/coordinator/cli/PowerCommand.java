@@ -1,19 +1,15 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.HostReports;
-import io.quorumfence.coordinator.view.Receipts;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.protocol.HostReports;
+import io.quorumfence.coordinator.protocol.Receipts;
+import io.quorumfence.coordinator.protocol.Requests;
 import io.quorumfence.model.message.Phrases;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code qf power}: what the fence devices said when hosts looked at them last, and the end of a distrust. */
 @Command(
@@ -21,23 +17,12 @@ import picocli.CommandLine.ParentCommand;
         description = "The hosts' fence devices.",
         subcommands = {PowerCommand.Status.class, PowerCommand.Trust.class})
 final class PowerCommand {
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
 
     @Command(
             name = "trust",
             description = "Lets the agents use a host's fence devices again after those reported it as off while it was"
                     + " running. Exit code 0 if every agent took the order.")
-    static final class Trust implements Callable<Integer> {
-        @ParentCommand
-        @SuppressWarnings("NullAway.Init")
-        private PowerCommand parent;
-
-        @Mixin
-        @SuppressWarnings("NullAway.Init")
-        private NamedHost host;
-
+    static final class Trust extends Subcommand.OnHost {
         @Mixin
         private ByOption by = new ByOption();
 
@@ -46,21 +31,15 @@ final class PowerCommand {
                 required = true,
                 paramLabel = "TEXT",
                 description = "what was repaired; kept in the history")
-        @SuppressWarnings("NullAway.Init")
         private String why;
 
         @Override
-        public Integer call() {
-            Qf qf = parent.qf;
-            CoordinatorClient.Answer answer = qf.client()
-                    .post(
-                            host.path("/power/trust"),
-                            ApiJson.object(new Requests.DeviceTrust(by.name, why)),
-                            Duration.ZERO);
-            if (answer.status() != 200) {
-                throw Received.fault(answer, "NOT cleared: ");
-            }
-            Received<Receipts.DeviceTrust> receipt = Received.of(answer.body(), Receipts.DeviceTrust.class);
+        int run() {
+            Received<Receipts.DeviceTrust> receipt = qf.change(
+                    path("/power/trust"),
+                    new Requests.DeviceTrust(by.name, why),
+                    Receipts.DeviceTrust.class,
+                    "NOT cleared: ");
             receipt.print(qf, lines(receipt.value()));
             return receipt.value().missed().isEmpty() ? 0 : Exit.DEGRADED;
         }
@@ -84,20 +63,11 @@ final class PowerCommand {
             name = "status",
             description = "Shows the latest check of each fence device from each host. Switches nothing. Exit code 0 if"
                     + " all checks passed.")
-    static final class Status implements Callable<Integer> {
-        @ParentCommand
-        @SuppressWarnings("NullAway.Init")
-        private PowerCommand parent;
-
-        @Mixin
-        private CellOption cell = new CellOption();
-
+    static final class Status extends Subcommand.InCell {
         @Override
-        public Integer call() {
-            Received<HostReports.PowerPage> page =
-                    Received.get(parent.qf, "/v1/power" + Text.inCell(cell.name), HostReports.PowerPage.class);
-            return CellPages.show(
-                    parent.qf, page, CellPages.some(page.value().cells(), cell.name), Status::isWell, Status::lines);
+        int run() {
+            Received<HostReports.PowerPage> page = qf.get(inCell("/v1/power"), HostReports.PowerPage.class);
+            return show(page, page.value().cells(), Status::isWell, Status::lines);
         }
 
         private static boolean isWell(HostReports.CellPower cell) {

@@ -3,8 +3,12 @@ package io.quorumfence.coordinator.cli;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.Version;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -33,6 +37,7 @@ import picocli.CommandLine.Spec;
         })
 public final class Qf implements Runnable {
     private static final String COORDINATOR = "QF_COORDINATOR";
+    private static final Pattern JSON_OPTION = Pattern.compile("\0(?:-o[=\0]?|--output[=\0]|--)(?i:json)\0");
 
     @Option(
             names = "--coordinator",
@@ -49,11 +54,10 @@ public final class Qf implements Runnable {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
-            description = "text or json; json prints the coordinator's answer as it is")
+            description = "text or json; json prints the coordinator's answer as it is, and errors too")
     private Output output = Output.text;
 
     @Spec
-    @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
     /** How to print. */
@@ -62,11 +66,11 @@ public final class Qf implements Runnable {
         json
     }
 
-    private final @Nullable String fromVariable;
+    final Map<String, String> environment;
     private @Nullable CoordinatorClient client;
 
     private Qf(Map<String, String> environment) {
-        fromVariable = environment.get(COORDINATOR);
+        this.environment = environment;
         credentials = new Credentials(environment);
     }
 
@@ -80,8 +84,10 @@ public final class Qf implements Runnable {
         try {
             System.exit(command(Credentials.withHome(System.getenv()), args).execute(args));
         } catch (CliFault fault) {
-            System.err.println("qf: " + fault.getMessage());
-            System.exit(fault.exit());
+            System.exit(fault.report(
+                    new PrintWriter(System.out, true, StandardCharsets.UTF_8),
+                    new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+                    asksForJson(List.of(args))));
         }
     }
 
@@ -89,37 +95,34 @@ public final class Qf implements Runnable {
     static CommandLine command(Map<String, String> environment, String... args) {
         return CommandTree.of(new Qf(environment), args)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setParameterExceptionHandler(Qf::wrongUsage)
-                .setExecutionExceptionHandler(Qf::failed);
+                .setExpandAtFiles(false)
+                .setParameterExceptionHandler(
+                        (why, words) -> report(UsageErrors.of(why), why.getCommandLine(), List.of(words)))
+                .setExecutionExceptionHandler((why, at, parsed) -> report(faultOf(why), at, parsed.originalArgs()));
     }
 
-    private static int wrongUsage(CommandLine.ParameterException why, String[] args) {
-        CommandLine at = why.getCommandLine();
-        String line = String.valueOf(why.getMessage()).replaceAll("\\s+", " ");
-        if (line.equals("Missing required subcommand")) {
-            line = "say what to do with the " + at.getCommandName() + ": "
-                    + String.join(", ", at.getHelp().subcommands().keySet());
-        } else if (why instanceof CommandLine.UnmatchedArgumentException typo
-                && !typo.isUnknownOption()
-                && !typo.getSuggestions().isEmpty()) {
-            line += " (did you mean " + typo.getSuggestions().get(0) + "?)";
-        }
-        at.getErr().println("qf: " + line + "; see " + at.getCommandSpec().qualifiedName() + " --help");
-        return Exit.USAGE;
+    private static int report(CliFault fault, CommandLine at, List<String> words) {
+        return fault.report(at.getOut(), at.getErr(), asksForJson(words));
     }
 
-    private static int failed(Exception why, CommandLine at, CommandLine.ParseResult parsed) {
+    /** Looks at the words themselves, because the parser may have given up before it came to the option. */
+    static boolean asksForJson(List<String> words) {
+        String options =
+                words.stream().takeWhile(word -> !word.equals("--")).collect(Collectors.joining("\0", "\0", "\0"));
+        return JSON_OPTION.matcher(options).find();
+    }
+
+    static CliFault faultOf(Throwable why) {
         if (why instanceof CliFault fault) {
-            at.getErr().println("qf: " + fault.getMessage());
-            return fault.exit();
+            return fault;
         }
-        at.getErr()
-                .println("qf: internal error, please report it: " + Causes.of(why)
+        return new CliFault(
+                Exit.SOFTWARE,
+                "internal error, please report it: " + Causes.of(why)
                         + Stream.of(why.getStackTrace())
                                 .findFirst()
                                 .map(place -> " (" + place.getFileName() + ":" + place.getLineNumber() + ")")
                                 .orElse(""));
-        return Exit.SOFTWARE;
     }
 
     @Override
@@ -127,16 +130,17 @@ public final class Qf implements Runnable {
         throw new CommandLine.ParameterException(spec.commandLine(), "a command is missing");
     }
 
-    /** One for the whole command, so that it stays with the coordinator that has answered. */
     Credentials credentials() {
         return credentials;
     }
 
-    CoordinatorClient client() {
+    /** One for the whole command, so that it stays with the coordinator that has answered. */
+    synchronized CoordinatorClient client() {
         if (client == null) {
             Coordinators coordinators = Optional.ofNullable(coordinator)
                     .map(text -> Coordinators.named("--coordinator", text))
-                    .or(() -> Optional.ofNullable(fromVariable).map(text -> Coordinators.named(COORDINATOR, text)))
+                    .or(() -> Optional.ofNullable(environment.get(COORDINATOR))
+                            .map(text -> Coordinators.named(COORDINATOR, text)))
                     .orElseGet(() -> Coordinators.found(credentials));
             client = new CoordinatorClient(
                     coordinators,
@@ -144,6 +148,19 @@ public final class Qf implements Runnable {
                     note -> spec.commandLine().getErr().println("qf: " + note));
         }
         return client;
+    }
+
+    <T extends Record> Received<T> get(String path, Class<T> type) {
+        return client().look(path).ok().as(type);
+    }
+
+    <T extends Record> T read(String path, Class<T> type) {
+        return get(path, type).value();
+    }
+
+    /** Asks for a change that the coordinator confirms with status 200; {@code refused} begins a refusal's line. */
+    <T extends Record> Received<T> change(String path, Record body, Class<T> type, String refused) {
+        return client().post(path, body).expect(refused, 200).as(type);
     }
 
     boolean wantsJson() {

@@ -1,15 +1,13 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.reboot.RebootSight;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.HostDetail;
-import io.quorumfence.coordinator.view.Receipts;
-import io.quorumfence.coordinator.view.Recovery;
-import io.quorumfence.coordinator.view.Requests;
-import io.quorumfence.coordinator.view.Status;
-import io.quorumfence.coordinator.view.VmListing;
-import java.time.Duration;
+import io.quorumfence.coordinator.protocol.HostDetail;
+import io.quorumfence.coordinator.protocol.Receipts;
+import io.quorumfence.coordinator.protocol.Recovery;
+import io.quorumfence.coordinator.protocol.Requests;
+import io.quorumfence.coordinator.protocol.Status;
+import io.quorumfence.coordinator.protocol.VmListing;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
+import io.quorumfence.coordinator.reboot.core.RebootView;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +16,8 @@ import org.jspecify.annotations.Nullable;
 record RebootApi(Qf qf, String cell) {
 
     static RebootApi of(Qf qf, @Nullable String named) {
-        List<Recovery.CellRecovery> cells = CellPages.some(
-                Received.get(qf, "/v1/recovery" + Text.inCell(named), Recovery.class)
-                        .value()
-                        .cells(),
-                named);
+        List<Recovery.CellRecovery> cells = Subcommand.InCell.some(
+                qf.read("/v1/recovery" + Text.inCell(named), Recovery.class).cells(), named);
         if (cells.size() > 1) {
             throw new CliFault(Exit.USAGE, "this coordinator has several cells; name one with --cell");
         }
@@ -35,8 +30,8 @@ record RebootApi(Qf qf, String cell) {
         return new RebootApi(qf, cells.get(0).cell());
     }
 
-    RebootSight look() {
-        return new RebootSight(
+    RebootView look() {
+        return new RebootView(
                 get("/v1/status", Status.class).cells().get(0),
                 get("/v1/vms", VmListing.class).cells().get(0).vms(),
                 get("/v1/recovery", Recovery.class).cells().get(0));
@@ -44,8 +39,7 @@ record RebootApi(Qf qf, String cell) {
 
     /** Where the host's VMs would migrate. */
     Recovery.LossPlan plan(String host) {
-        return Received.get(qf, "/v1/plan" + Text.inCell(cell) + "&drain=" + host, Recovery.LossPlan.class)
-                .value();
+        return qf.read("/v1/plan" + Text.inCell(cell) + "&drain=" + host, Recovery.LossPlan.class);
     }
 
     /** Of the host's newest incarnation; empty if it has none. */
@@ -56,30 +50,23 @@ record RebootApi(Qf qf, String cell) {
     }
 
     void drain(String host) {
-        change(host + "/drain", new Requests.DrainChange(user(), RebootRound.WHY));
+        change(host + "/drain", new Requests.DrainChange(ByOption.USER, RebootRound.WHY, null));
     }
 
     void resume(String host) {
-        change(host + "/resume", new Requests.DrainChange(user(), RebootRound.WHY, true));
+        change(host + "/resume", new Requests.DrainChange(ByOption.USER, RebootRound.WHY, true));
     }
 
     RebootReporter reporter() {
-        return new RebootReporter((host, report) -> qf.client()
-                .post(
-                        "/v1/hosts/" + host + "/reboot-report" + Text.inCell(cell),
-                        ApiJson.object(report),
-                        Duration.ZERO));
+        return new RebootReporter(
+                (host, report) -> qf.client().post("/v1/hosts/" + host + "/reboot-report" + Text.inCell(cell), report));
     }
 
     private void change(String path, Requests.DrainChange body) {
-        Received.change(qf, "/v1/hosts/" + path + Text.inCell(cell), body, Receipts.DrainState.class, "");
+        qf.change("/v1/hosts/" + path + Text.inCell(cell), body, Receipts.DrainState.class, "");
     }
 
     private <T extends Record> T get(String path, Class<T> type) {
-        return Received.get(qf, path + Text.inCell(cell), type).value();
-    }
-
-    private static String user() {
-        return System.getProperty("user.name", "unknown");
+        return qf.read(path + Text.inCell(cell), type);
     }
 }

@@ -1,18 +1,17 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.config.Spans;
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.reboot.RebootSight;
-import io.quorumfence.coordinator.core.reboot.RebootStage;
-import io.quorumfence.coordinator.view.HostCondition;
-import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.RebootState;
-import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.config.DurationText;
+import io.quorumfence.coordinator.protocol.HostCondition;
+import io.quorumfence.coordinator.protocol.HostState;
+import io.quorumfence.coordinator.protocol.RebootState;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.VmState;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
+import io.quorumfence.coordinator.reboot.core.RebootStage;
+import io.quorumfence.coordinator.reboot.core.RebootView;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.terminal.Terminal;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,15 +21,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code qf cell reboot [HOST...]}: makes or finds the round, shows its plan, and hands it to {@link RebootRun}. */
 @Command(
@@ -44,14 +39,9 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 done, or only this host's boot is left; 3 refused or halted;",
             "4 repeat it after this host's boot."
         })
-final class RebootCommand implements Callable<Integer> {
-
+final class RebootCommand extends Subcommand.InCell {
     private static final List<String> VARIABLES =
             List.of("HOME", "QF_COORDINATOR", "QF_TOKEN_FILE", "QF_CA", "QF_CERTIFICATE", "QF_KEY");
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
 
     @Parameters(paramLabel = "HOST", description = "default: all hosts, this one last")
     private List<String> named = new ArrayList<>();
@@ -93,26 +83,22 @@ final class RebootCommand implements Callable<Integer> {
     @Option(names = "--cancel", description = "forget an unfinished reboot, and end its drain")
     private boolean cancel;
 
-    @Mixin
-    private CellOption cellOption = new CellOption();
-
     /** For quorumfence-reboot.service: the cell, and this host, which has just booted. */
     @Option(names = "--finish", arity = "2", hidden = true)
     private List<String> finished = new ArrayList<>();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    int run() throws IOException, InterruptedException {
         // The operator's command may upgrade Java here, whose new jspawnhelper would refuse this process.
         System.setProperty("jdk.lang.Process.launchMechanism", "FORK");
-        Qf qf = RecoveryScreens.root(spec);
-        Duration patience = Spans.parse(wait)
+        Duration patience = DurationText.read(wait)
                 .filter(span -> !span.isZero())
                 .orElseThrow(() -> new CliFault(Exit.USAGE, "--wait must be a time such as 30m"));
         if (!finished.isEmpty()) {
             return finish(new RebootApi(qf, finished.get(0)), new RebootHosts(finished.get(1)), patience);
         }
-        RebootApi api = RebootApi.of(qf, cellOption.name);
-        RebootSight cell = api.look();
+        RebootApi api = RebootApi.of(qf, this.cell);
+        RebootView cell = api.look();
         RebootHosts hosts = new RebootHosts(self(api, cell));
         RebootSurvey survey = RebootSurvey.of(cell, hosts);
         if (cancel) {
@@ -142,7 +128,7 @@ final class RebootCommand implements Callable<Integer> {
                             .toList());
             return Exit.REFUSED;
         }
-        if (dryRun || !isConfirmed(qf, order)) {
+        if (dryRun || !isConfirmed(order)) {
             RebootRun.say(qf, "unchanged", List.of("Nothing was changed."));
             return dryRun ? Exit.OK : Exit.REFUSED;
         }
@@ -150,9 +136,8 @@ final class RebootCommand implements Callable<Integer> {
         return new RebootRun(api, hosts, round, patience, finisher(api, hosts)).through(order);
     }
 
-    private static String self(RebootApi api, RebootSight cell) throws IOException {
-        String bootId =
-                Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id")).get(0);
+    private static String self(RebootApi api, RebootView cell) throws IOException {
+        String bootId = RootShell.bootId();
         return cell.status().hosts().stream()
                 .map(HostCondition::host)
                 .filter(host -> api.bootId(host).equals(bootId))
@@ -161,7 +146,7 @@ final class RebootCommand implements Callable<Integer> {
     }
 
     /** The open round with this call's options added, or a new one. */
-    private RebootRound round(RebootSurvey survey, RebootSight cell, String self) {
+    private RebootRound round(RebootSurvey survey, RebootView cell, String self) {
         List<String> asked = asked(cell, self);
         // A VM that is down already loses nothing.
         List<String> down = cell.vms().stream()
@@ -197,7 +182,7 @@ final class RebootCommand implements Callable<Integer> {
                         .toList());
     }
 
-    private List<String> asked(RebootSight cell, String self) {
+    private List<String> asked(RebootView cell, String self) {
         List<HostCondition> all = cell.status().hosts();
         Stream<HostCondition> chosen = named.isEmpty()
                 ? all.stream()
@@ -232,7 +217,7 @@ final class RebootCommand implements Callable<Integer> {
 
     /** An open round may have a host down, so its steps judge the cell. */
     private static List<String> obstacles(
-            RebootSurvey survey, RebootRound round, List<String> order, RebootSight cell, RebootHosts hosts) {
+            RebootSurvey survey, RebootRound round, List<String> order, RebootView cell, RebootHosts hosts) {
         List<String> obstacles = new ArrayList<>(survey.open().isPresent() ? List.of() : cell.troubles(round));
         survey.unreachable().forEach((host, why) -> {
             if (order.contains(host)
@@ -250,11 +235,11 @@ final class RebootCommand implements Callable<Integer> {
         return obstacles;
     }
 
-    private boolean isConfirmed(Qf qf, List<String> order) {
+    private boolean isConfirmed(List<String> order) {
         return yes || !Terminal.isAttended() || Terminal.confirms(qf.err(), "Reboot " + Phrases.list(order) + "?");
     }
 
-    private int cancel(RebootApi api, RebootSight cell, RebootHosts hosts, RebootSurvey survey) {
+    private int cancel(RebootApi api, RebootView cell, RebootHosts hosts, RebootSurvey survey) {
         if (dryRun || command != null || !named.isEmpty()) {
             throw new CliFault(Exit.USAGE, "--cancel takes no host, --run or --dry-run");
         }
@@ -286,9 +271,9 @@ final class RebootCommand implements Callable<Integer> {
                 .map(name -> name + "=" + System.getenv(name));
         Stream<String> arguments = spec.root().commandLine().getParseResult().expandedArgs().stream()
                 .takeWhile(word -> !word.equals("--"));
-        return "cd " + RebootHosts.quoted(Stream.of(Path.of("").toAbsolutePath().toString()))
-                + "\nexec env " + RebootHosts.quoted(variables) + " qf "
-                + RebootHosts.quoted(Stream.concat(arguments, Stream.of("--finish", api.cell(), hosts.self())));
+        return "cd " + HostLogins.quoted(Stream.of(Path.of("").toAbsolutePath().toString()))
+                + "\nexec env " + HostLogins.quoted(variables) + " qf "
+                + HostLogins.quoted(Stream.concat(arguments, Stream.of("--finish", api.cell(), hosts.self())));
     }
 
     /** It never begins anything: the round may have been cancelled, or the boot may have had another cause. */

@@ -1,10 +1,10 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.reboot.RebootSight;
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Recovery;
-import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.Recovery;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
+import io.quorumfence.coordinator.reboot.core.RebootView;
 import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ record RebootPlan(List<String> lines, List<String> stuck) {
 
     /** @param moves where the VMs of a host would migrate */
     static RebootPlan of(
-            RebootRound round, List<String> order, RebootSight cell, Function<String, Recovery.LossPlan> moves) {
+            RebootRound round, List<String> order, RebootView cell, Function<String, Recovery.LossPlan> moves) {
         List<String> lines = new ArrayList<>();
         List<String> stuck = new ArrayList<>();
         long migratingMs = 0;
@@ -84,7 +84,7 @@ record RebootPlan(List<String> lines, List<String> stuck) {
     }
 
     /** Without the VMs of the host whose turn has begun, which return before. */
-    private static List<VmCondition> inItsTurn(String host, RebootSight cell) {
+    private static List<VmCondition> inItsTurn(String host, RebootView cell) {
         List<String> guests = cell.recovery().away().stream()
                 .filter(vm -> !vm.home().equals(host) && cell.isDrainedForReboot(vm.home()))
                 .map(Recovery.AwayVm::vm)

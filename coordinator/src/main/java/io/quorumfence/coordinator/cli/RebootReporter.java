@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.RebootState;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.protocol.RebootState;
+import io.quorumfence.coordinator.protocol.Requests;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,12 +1,12 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.core.reboot.HostReboot;
-import io.quorumfence.coordinator.core.reboot.HostReboot.Action;
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.reboot.RebootSight;
-import io.quorumfence.coordinator.core.reboot.RebootStage;
-import io.quorumfence.coordinator.view.RebootState;
-import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.protocol.RebootState;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.reboot.core.HostReboot;
+import io.quorumfence.coordinator.reboot.core.HostReboot.Action;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
+import io.quorumfence.coordinator.reboot.core.RebootStage;
+import io.quorumfence.coordinator.reboot.core.RebootView;
 import io.quorumfence.model.message.Phrases;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -73,7 +73,7 @@ final class RebootRun {
         ProgressPace progress = new ProgressPace();
         for (int failures = 0; ; Thread.sleep(LOOK_MS)) {
             RebootStage stage = hosts.stage(host, round);
-            Optional<RebootSight> cell = look();
+            Optional<RebootView> cell = look();
             HostReboot.Step step = core.step(cell, stage, System.nanoTime());
             boolean isDrained = step.action() == Action.DRAIN
                     || cell.map(seen -> seen.isDrained(host)).orElse(true);
@@ -105,7 +105,7 @@ final class RebootRun {
         }
     }
 
-    private void carryOut(Action action, String host, Optional<RebootSight> cell, List<String> later)
+    private void carryOut(Action action, String host, Optional<RebootView> cell, List<String> later)
             throws IOException {
         String stopped = cell.stream()
                 .flatMap(seen -> seen.on(host).stream())
@@ -141,7 +141,7 @@ final class RebootRun {
                                 : "Then repeat qf cell reboot for " + Phrases.list(later) + "."));
     }
 
-    private Optional<RebootSight> look() {
+    private Optional<RebootView> look() {
         try {
             return Optional.of(api.look());
         } catch (CliFault fault) {

@@ -1,9 +1,9 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.reboot.RebootSight;
-import io.quorumfence.coordinator.core.reboot.RebootStage;
-import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.protocol.HostCondition;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
+import io.quorumfence.coordinator.reboot.core.RebootStage;
+import io.quorumfence.coordinator.reboot.core.RebootView;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the hosts have stored of the latest rolling reboot.
+ * What the hosts have stored of the latest rolling reboot, by which {@code qf cell reboot} continues an unfinished one.
  *
  * @param remaining its hosts that are not done, in order; none if it is over
  * @param unreachable why hosts could not be asked
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 record RebootSurvey(Optional<RebootRound> latest, List<String> remaining, Map<String, String> unreachable) {
 
     /** Blocks. */
-    static RebootSurvey of(RebootSight cell, RebootHosts hosts) {
+    static RebootSurvey of(RebootView cell, RebootHosts hosts) {
         Map<String, RebootRound> stored = new TreeMap<>();
         Map<String, String> unreachable = new TreeMap<>();
         for (HostCondition host : cell.status().hosts()) {
@@ -51,7 +51,7 @@ record RebootSurvey(Optional<RebootRound> latest, List<String> remaining, Map<St
     }
 
     /** Gives the round to every host that answers, so that it is known while its own hosts are down. */
-    void store(RebootRound round, RebootSight cell, RebootHosts hosts) {
+    void store(RebootRound round, RebootView cell, RebootHosts hosts) {
         for (HostCondition host : cell.status().hosts()) {
             try {
                 if (!unreachable.containsKey(host.host())) {

@@ -1,21 +1,16 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.core.Remedies;
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Recovery;
-import io.quorumfence.coordinator.view.VmRef;
+import io.quorumfence.coordinator.cell.core.Remedies;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.Recovery;
+import io.quorumfence.coordinator.protocol.VmRef;
 import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.List;
 import java.util.Objects;
-import picocli.CommandLine;
 
-/** What the recovery commands share. */
+/** The lines in which {@code qf recovery}, {@code qf plan} and a drain tell operators what becomes of each VM. */
 final class RecoveryScreens {
     private RecoveryScreens() {}
-
-    static Qf root(CommandLine.Model.CommandSpec spec) {
-        return (Qf) spec.root().userObject();
-    }
 
     static String reason(PlannedVm vm) {
         return (vm.code().isEmpty() ? "" : vm.code() + ": ") + vm.detail();

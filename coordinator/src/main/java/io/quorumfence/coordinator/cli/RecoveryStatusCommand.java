@@ -1,33 +1,22 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.Recovery;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.ParentCommand;
 
-/** {@code qf recovery}. */
+/** {@code qf recovery}: shows what recovery does about each VM, so that an operator finds the blocked and held ones. */
 @Command(
         name = "recovery",
         description = "What automatic recovery does about each VM. Exit code 1 if one is blocked or held.")
-final class RecoveryStatusCommand implements Callable<Integer> {
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
-
-    @Mixin
-    private CellOption cell = new CellOption();
-
+final class RecoveryStatusCommand extends Subcommand.InCell {
     @Override
-    public Integer call() {
-        Received<Recovery> page = Received.get(qf, "/v1/recovery" + Text.inCell(cell.name), Recovery.class);
-        return CellPages.show(
-                qf,
+    int run() {
+        Received<Recovery> page = qf.get(inCell("/v1/recovery"), Recovery.class);
+        return show(
                 page,
-                CellPages.some(page.value().cells(), cell.name),
+                page.value().cells(),
                 one -> one.current() && one.vms().stream().noneMatch(PlannedVm::isStuck),
                 RecoveryStatusCommand::lines);
     }

@@ -1,19 +1,19 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.agents.AgentAddress;
-import io.quorumfence.coordinator.agents.AgentLimits;
-import io.quorumfence.coordinator.agents.HttpAgentCalls;
-import io.quorumfence.coordinator.agents.TlsFiles;
-import io.quorumfence.coordinator.core.PermitAnswer;
-import io.quorumfence.coordinator.core.PermitAnswer.Decided;
-import io.quorumfence.coordinator.core.PermitAnswer.NoAnswer;
-import io.quorumfence.coordinator.core.PermitAnswer.Rejected;
-import io.quorumfence.coordinator.core.VmUuid;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.render.VerdictViews;
-import io.quorumfence.coordinator.view.Permit;
-import io.quorumfence.coordinator.view.Receipts;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.cell.AgentAddress;
+import io.quorumfence.coordinator.cell.AgentCalls;
+import io.quorumfence.coordinator.cell.AgentLimits;
+import io.quorumfence.coordinator.cell.TlsFiles;
+import io.quorumfence.coordinator.cell.core.PermitAnswer;
+import io.quorumfence.coordinator.cell.core.PermitAnswer.Decided;
+import io.quorumfence.coordinator.cell.core.PermitAnswer.NoAnswer;
+import io.quorumfence.coordinator.cell.core.PermitAnswer.Rejected;
+import io.quorumfence.coordinator.cell.core.VmUuid;
+import io.quorumfence.coordinator.gate.VerdictViews;
+import io.quorumfence.coordinator.protocol.Permit;
+import io.quorumfence.coordinator.protocol.Receipts;
+import io.quorumfence.coordinator.protocol.Requests;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
@@ -22,10 +22,8 @@ import io.vertx.core.Vertx;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,50 +33,39 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code qf redeem}: through the coordinator, or directly at the agent with a certificate of the cell. */
 @Command(
         name = "redeem",
         description = "Redeems a permit on its destination's agent, right before the VM is started. Exit code 0"
                 + " redeemed: start it now; anything else: do not start it.")
-final class RedeemCommand implements Callable<Integer> {
+final class RedeemCommand extends Subcommand {
     private static final Pattern PATH = Pattern.compile("/v1/permits/([1-9][0-9]{0,17})/redeem");
     /** Only a backstop: the agent ends its own wait, by the storage latency that it measures. */
     private static final long LIMIT_MS = 600_000;
 
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
-
     @Parameters(
             paramLabel = "PERMIT",
             description = "the permit's number; or its redeemUrl, with --host, --ca, --certificate and --key")
-    @SuppressWarnings("NullAway.Init")
     private URI url;
 
     @Option(names = "--host", paramLabel = "HOST", description = "the host the certificate must name")
-    @SuppressWarnings("NullAway.Init")
     private String host;
 
     @Option(names = "--vm", required = true, paramLabel = "UUID")
-    @SuppressWarnings("NullAway.Init")
     private String vm;
 
     @Option(names = "--ca", paramLabel = "FILE", description = "the cell's authority, PEM")
-    @SuppressWarnings("NullAway.Init")
     private Path ca;
 
     @Option(names = "--certificate", paramLabel = "FILE", description = "the caller's, PEM")
-    @SuppressWarnings("NullAway.Init")
     private Path certificate;
 
     @Option(names = "--key", paramLabel = "FILE", description = "the caller's, PKCS8 PEM")
-    @SuppressWarnings("NullAway.Init")
     private Path key;
 
     @Override
-    public Integer call() {
+    int run() {
         boolean byNumber = url.toString().matches("[0-9]+");
         long agentOptions =
                 Stream.of(host, ca, certificate, key).filter(Objects::nonNull).count();
@@ -97,14 +84,12 @@ final class RedeemCommand implements Callable<Integer> {
     }
 
     private Permit throughCoordinator() {
-        CoordinatorClient.Answer answer = qf.client()
-                .post("/v1/permits/" + url + "/redeem", ApiJson.object(new Requests.Redemption(vm)), Duration.ZERO);
+        CoordinatorClient.Answer answer =
+                qf.client().post("/v1/permits/" + url + "/redeem", new Requests.Redemption(vm));
         if (answer.status() == 200) {
-            return Received.of(answer.body(), Receipts.PermitChanged.class)
-                    .value()
-                    .permit();
+            return answer.value(Receipts.PermitChanged.class).permit();
         }
-        CliFault fault = CoordinatorClient.fault(answer);
+        CliFault fault = answer.fault();
         throw new CliFault(
                 answer.status() == 409 ? Exit.REFUSED : fault.exit(),
                 "NOT redeemed, do not start the VM: " + fault.getMessage());
@@ -140,8 +125,8 @@ final class RedeemCommand implements Callable<Integer> {
     private static PermitAnswer redeem(AgentAddress agent, long permit, VmId vmId, TlsFiles files) {
         Vertx vertx = Vertx.vertx();
         try {
-            HttpAgentCalls calls =
-                    new HttpAgentCalls(vertx, files, new AgentLimits(5_000, LIMIT_MS, LIMIT_MS, 1), System::nanoTime);
+            AgentCalls calls =
+                    new AgentCalls(vertx, files, new AgentLimits(5_000, LIMIT_MS, LIMIT_MS, 1), System::nanoTime);
             return calls.redeem(agent, permit, vmId)
                     .toCompletionStage()
                     .toCompletableFuture()

@@ -3,13 +3,21 @@ package io.quorumfence.coordinator.cli;
 import io.quorumfence.net.SshCommand;
 import io.quorumfence.net.SshWays;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Runs a script as root, for a minute at most. It goes by standard input, and runs only if all arrives. Blocks. */
+/**
+ * Runs a script as root, here or over ssh, for the steps of {@code qf cell reboot}, {@code qf cell shutdown} and
+ * {@code qf token} that no agent does. A script has a minute at most. It goes by standard input, and runs only if all
+ * arrives. Blocks.
+ */
 final class RootShell {
 
     private static final String AS_ROOT = "[ $(id -u) = 0 ] || set -- sudo -nH; exec \"$@\" sh -es 2>&1";
@@ -48,6 +56,18 @@ final class RootShell {
                                 SshCommand.at(way, SshCommand.KNOWN_HOSTS, login, 10, "sh -c '" + AS_ROOT + "'")),
                         ssh -> ssh.code == 255 ? ssh.said : "")
                 .output();
+    }
+
+    /** A script of this program's jar. */
+    static String resource(String name) throws IOException {
+        try (InputStream script = RootShell.class.getResourceAsStream("/" + name)) {
+            return new String(Objects.requireNonNull(script).readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Of this machine. */
+    static String bootId() throws IOException {
+        return Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id")).get(0);
     }
 
     static String here(String script) throws IOException {

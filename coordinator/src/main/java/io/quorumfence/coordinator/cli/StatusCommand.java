@@ -1,33 +1,27 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.Health;
-import io.quorumfence.coordinator.view.Hosts;
-import io.quorumfence.coordinator.view.Status;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.protocol.Hosts;
+import io.quorumfence.coordinator.protocol.Status;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code qf status}. */
 @Command(
         name = "status",
         description = "What is happening, and what to do about it. Exit code 0 healthy, 1 degraded, 2 critical.")
-final class StatusCommand implements Callable<Integer> {
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
-
+final class StatusCommand extends Subcommand {
     @Option(
             names = {"-a", "--all"},
             description = "cut no list short, and add the hosts, fence claims and unused permits")
     private boolean all;
 
     @Override
-    public Integer call() {
-        Health verdict = all || qf.wantsJson() ? inFull() : inBrief();
+    int run() {
+        Health verdict = all || qf.wantsJson() ? inFull() : inHandover();
         return switch (verdict) {
             case HEALTHY -> Exit.OK;
             case DEGRADED -> Exit.DEGRADED;
@@ -35,8 +29,8 @@ final class StatusCommand implements Callable<Integer> {
         };
     }
 
-    private Health inBrief() {
-        Received<Status> status = Received.get(qf, "/v1/status", Status.class);
+    private Health inHandover() {
+        Received<Status> status = qf.get("/v1/status", Status.class);
         status.print(
                 qf,
                 lines(
@@ -46,7 +40,7 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private Health inFull() {
-        Received<Hosts> hosts = Received.get(qf, "/v1/hosts", Hosts.class);
+        Received<Hosts> hosts = qf.get("/v1/hosts", Hosts.class);
         hosts.print(
                 qf,
                 lines(

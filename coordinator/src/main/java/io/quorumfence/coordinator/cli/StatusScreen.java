@@ -1,29 +1,32 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.Alert;
-import io.quorumfence.coordinator.view.CellStatus;
-import io.quorumfence.coordinator.view.CoordinatorCount;
-import io.quorumfence.coordinator.view.Failover;
-import io.quorumfence.coordinator.view.Health;
-import io.quorumfence.coordinator.view.HostCondition;
-import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.coordinator.protocol.Alert;
+import io.quorumfence.coordinator.protocol.CellStatus;
+import io.quorumfence.coordinator.protocol.CoordinatorCount;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.protocol.HostCondition;
+import io.quorumfence.coordinator.protocol.HostState;
+import io.quorumfence.coordinator.protocol.RiskSummary;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.VmState;
 import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** {@code qf status}: the incident first, then what needs an operator, then the next failure. */
+/** {@code qf status}: the headline and its next step, then the details, then the next failure. */
 final class StatusScreen {
+    private static final String OLD_COORDINATOR = "The coordinator is older than this qf, so drains and the next"
+            + " failure are not shown. Run qf status on its host.";
     private static final int GROUPS_MAX = 20;
     private static final int ALIKE_MAX = 3;
     private static final int HOSTS_MAX = 8;
+    private static final int NAMED_MAX = 10;
 
     private final CellStatus cell;
     private final boolean all;
@@ -39,20 +42,21 @@ final class StatusScreen {
         StatusScreen screen = new StatusScreen(cell, all);
         screen.lines.add(
                 verdict(cell.verdict(), cell.cell()) + ": " + cell.summary().get(0));
+        screen.lines.addAll(Text.indented(Text.next(cell.nextStep())));
         screen.lines.addAll(screen.cut(cell.summary().subList(1, cell.summary().size()), HOSTS_MAX));
         screen.section("Down:", screen.vms(state -> state == VmState.DOWN));
         screen.section("Would stay down:", screen.vms(state -> state == VmState.UNKNOWN));
-        screen.section(
-                "Not restarted yet:", screen.vms(state -> state == VmState.RESTARTING || state == VmState.WAITING));
-        screen.section("Other VMs that need attention:", screen.vms(state -> state.compareTo(VmState.UNKNOWN) < 0));
+        screen.section("Not restarted yet:", screen.vms(VmState::awaitsRestart));
+        screen.section("Other VMs that need attention:", screen.vms(VmState::isPresent));
         screen.section("Migrating:", screen.cut(MigrationLines.of(cell.migrations()), HOSTS_MAX));
         screen.section("Hosts:", screen.hosts());
         screen.section("Alerts:", screen.alerts());
-        screen.section(
-                "At risk if their host fails:", RiskLines.atRisk(cell.risks(), all, !"off".equals(cell.recovery())));
+        screen.section("At risk if their host fails:", screen.atRisk(cell.risks()));
         screen.lines.add("");
-        screen.lines.addAll(RiskLines.notes(cell.risks()));
-        screen.lines.addAll(failover(cell.failover()));
+        screen.lines.addAll(notes(cell.risks()));
+        Stream.of(Objects.requireNonNullElse(cell.outlook(), OLD_COORDINATOR))
+                .filter(outlook -> !outlook.equals(cell.headline()))
+                .forEach(screen.lines::add);
         if (!cell.recovery().equals("restart")) {
             screen.lines.add("Recovery is " + cell.recovery()
                     + ": only your cloud or an operator restarts a failed host's VMs.");
@@ -99,9 +103,9 @@ final class StatusScreen {
             VmCondition first = group.get(0);
             shown += group.size();
             body.add(group.stream().map(VmCondition::name).collect(Collectors.joining(", ")) + " ("
-                    + (first.state().compareTo(VmState.UNKNOWN) < 0 ? "on " : "was on ") + first.host() + "): "
+                    + (first.state().isPresent() ? "on " : "was on ") + first.host() + "): "
                     + first.reason());
-            body.addAll(next(first.nextStep()));
+            body.addAll(Text.indented(Text.next(first.nextStep())));
         }
         int listed = groups.values().stream().mapToInt(List::size).sum();
         if (listed > shown) {
@@ -113,10 +117,6 @@ final class StatusScreen {
         return body;
     }
 
-    static List<String> next(String step) {
-        return step.isEmpty() ? List.of() : List.of("  Next: " + step);
-    }
-
     private List<String> hosts() {
         List<HostCondition> notUp = cell.hosts().stream()
                 .filter(host -> host.state() != HostState.UP || !host.nextStep().isEmpty())
@@ -124,21 +124,10 @@ final class StatusScreen {
         List<String> body = new ArrayList<>();
         notUp.stream().limit(all ? notUp.size() : HOSTS_MAX).forEach(host -> {
             body.add(host.text());
-            body.addAll(next(host.nextStep()));
+            body.addAll(Text.indented(Text.next(host.nextStep())));
         });
         if (!all && notUp.size() > HOSTS_MAX) {
             body.add(more(notUp.size() - HOSTS_MAX));
-        }
-        cell.hosts().stream()
-                .filter(HostCondition::drainedForReboot)
-                .forEach(host -> body.add(host.host() + " is drained until qf cell reboot has finished with it."));
-        List<String> drained = cell.hosts().stream()
-                .filter(host -> host.drained() && !host.drainedForReboot())
-                .map(HostCondition::host)
-                .toList();
-        if (!drained.isEmpty()) {
-            body.add(Phrases.some(drained) + Phrases.agreeing(drained.size(), " is", " are")
-                    + " drained until qf host resume.");
         }
         return body;
     }
@@ -151,12 +140,8 @@ final class StatusScreen {
                         .add(alert));
         List<String> body = new ArrayList<>();
         byCode.forEach((code, alike) -> {
-            body.addAll(cut(
-                    alike.stream()
-                            .map(alert -> alert.line() + " [" + code + "]")
-                            .toList(),
-                    ALIKE_MAX));
-            body.addAll(next(alike.get(0).nextStep()));
+            body.addAll(cut(alike.stream().map(Alert::lineWithCode).toList(), ALIKE_MAX));
+            body.addAll(Text.indented(Text.next(alike.get(0).nextStep())));
         });
         return body;
     }
@@ -172,27 +157,33 @@ final class StatusScreen {
                 : running;
     }
 
-    static List<String> failover(Failover outlook) {
-        if (outlook.suspendedForMs() != null) {
-            return List.of("The hold ends at " + Text.timeIn(outlook.suspendedForMs())
-                    + ". qf cell hold --release ends it sooner on the hosts that answer.");
+    /** The running VMs that would not come back. */
+    private List<String> atRisk(RiskSummary risks) {
+        List<String> lines = new ArrayList<>();
+        risks.vms().stream()
+                .limit(all ? risks.vms().size() : NAMED_MAX)
+                .forEach(vm -> lines.add(vm.name() + " (on " + vm.host() + "): " + Phrases.ended(vm.detail())));
+        if (risks.atRisk() > lines.size()) {
+            lines.add("and " + (risks.atRisk() - lines.size()) + " more; "
+                    + ("off".equals(cell.recovery()) ? "qf plan --lose HOST" : "qf recovery") + " lists them");
         }
-        int survives = outlook.survives();
-        String count = survives == 0
-                ? "The cell would not recover from another host failure by itself"
-                : "The cell survives " + survives + " more host " + Phrases.agreeing(survives, "failure", "failures")
-                        + (survives == 1 ? "" : " in turn, or " + outlook.survivesAtOnce() + " at once");
-        Long expectedMs = outlook.expectedMs();
-        return List.of(Phrases.joined(
-                count + (survives < 2 ? ": " + outlook.limit() + "." : "."),
-                expectedMs == null || survives == 0 ? "" : duration(expectedMs, outlook.imageLockMs())));
+        if (risks.atRisk() > 0) {
+            lines.addAll(Text.indented(Text.next(risks.nextStep())));
+        }
+        return lines;
     }
 
-    private static String duration(long permitMs, @Nullable Long imageLockMs) {
-        return "A failover takes about "
-                + (imageLockMs == null
-                        ? ""
-                        : Phrases.roughly(imageLockMs) + " for VMs whose image locks NFS must free, and otherwise ")
-                + Phrases.roughly(permitMs) + ".";
+    private static List<String> notes(RiskSummary risks) {
+        List<String> lines = new ArrayList<>();
+        if (risks.accepted() > 0) {
+            lines.add(
+                    "The risk is accepted for " + Phrases.count(risks.accepted(), "VM") + " that would not come back.");
+        }
+        if (risks.byOlderAgents() > 0) {
+            lines.add("Warning: older agents describe " + Phrases.count(risks.byOlderAgents(), "VM")
+                    + ". Recovery compares their files by name only, and copies no UEFI variables or TPM state."
+                    + " Upgrade the agents.");
+        }
+        return lines;
     }
 }

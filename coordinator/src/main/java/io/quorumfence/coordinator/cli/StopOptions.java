@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.config.Spans;
-import io.quorumfence.coordinator.view.Stopping;
+import io.quorumfence.config.DurationText;
+import io.quorumfence.coordinator.protocol.Stopping;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -9,8 +9,6 @@ import picocli.CommandLine.Option;
 
 /** What the commands that stop a VM or the cell share. */
 final class StopOptions {
-    @Mixin
-    CellOption cell = new CellOption();
 
     @Mixin
     private AuditOptions audit = new AuditOptions();
@@ -35,7 +33,7 @@ final class StopOptions {
     }
 
     static long nanos(String option, String time) {
-        return Spans.parse(time)
+        return DurationText.read(time)
                 .map(TimeUnit.NANOSECONDS::convert)
                 .orElseThrow(() -> new CliFault(Exit.USAGE, option + " must be a time such as 90s or 10m"));
     }

@@ -35,6 +35,11 @@ final class Text {
         return lines.stream().map(line -> "  " + line).toList();
     }
 
+    /** The line for a next step, if there is one. */
+    static List<String> next(@Nullable String step) {
+        return step == null || step.isEmpty() ? List.of() : List.of("Next: " + step);
+    }
+
     /** The text behind its lead, or nothing if there is none. */
     static String after(String lead, @Nullable String text) {
         return text == null || text.isEmpty() ? "" : lead + text;

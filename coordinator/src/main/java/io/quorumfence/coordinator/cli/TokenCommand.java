@@ -28,7 +28,6 @@ import picocli.CommandLine.ScopeType;
                         + " coordinators over ssh, and exits with 69 if it misses one.")
 final class TokenCommand {
     @ParentCommand
-    @SuppressWarnings("NullAway.Init")
     private Qf qf;
 
     @Option(

@@ -1,13 +1,12 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.Receipts;
-import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.protocol.Receipts;
+import io.quorumfence.coordinator.protocol.Requests;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code qf vm}, and {@code qf vm class}. */
 @Command(
@@ -24,9 +23,6 @@ import picocli.CommandLine.ParentCommand;
             VmRecoveryCommands.Forget.class
         })
 final class VmCommand {
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
 
     private static String awaited(List<String> hosts) {
         return Text.after("waits for ", String.join(", ", hosts));
@@ -37,39 +33,26 @@ final class VmCommand {
             name = "class",
             description = "Takes a VM out of protection (ignore), or puts it back (protected). Fencing does not"
                     + " stop an ignored VM, and it gets no permit to start elsewhere.")
-    static final class SetClass implements Runnable {
-        @ParentCommand
-        @SuppressWarnings("NullAway.Init")
-        private VmCommand parent;
-
+    static final class SetClass extends Subcommand.InCell {
         @Parameters(index = "0", paramLabel = "VM")
-        @SuppressWarnings("NullAway.Init")
         private String vm;
 
         @Parameters(index = "1", paramLabel = "CLASS", description = "ignore or protected")
-        @SuppressWarnings("NullAway.Init")
         private String vmClass;
-
-        @Mixin
-        private CellOption cell = new CellOption();
 
         @Mixin
         private ByOption by = new ByOption();
 
         @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the cell record")
-        @SuppressWarnings("NullAway.Init")
         private String why;
 
         @Override
-        public void run() {
-            String path = "/v1/vms/" + Text.encoded(vm) + "/class" + Text.inCell(cell.name);
-            Received<Receipts.VmClass> now = Received.change(
-                    parent.qf,
-                    path,
-                    new Requests.ClassChange(vmClass, by.name, why),
-                    Receipts.VmClass.class,
-                    "NOT changed: ");
-            now.print(parent.qf, List.of(line(now.value())));
+        int run() {
+            String path = "/v1/vms/" + Text.encoded(vm) + "/class" + Text.inCell(cell);
+            Received<Receipts.VmClass> now = qf.change(
+                    path, new Requests.ClassChange(vmClass, by.name, why), Receipts.VmClass.class, "NOT changed: ");
+            now.print(qf, List.of(line(now.value())));
+            return Exit.OK;
         }
 
         private String line(Receipts.VmClass now) {

@@ -4,12 +4,12 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.quorumfence.coordinator.view.ClassList;
-import io.quorumfence.coordinator.view.Host;
-import io.quorumfence.coordinator.view.Hosts;
-import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmListing;
-import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.coordinator.protocol.ClassList;
+import io.quorumfence.coordinator.protocol.Host;
+import io.quorumfence.coordinator.protocol.Hosts;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.VmListing;
+import io.quorumfence.coordinator.protocol.VmState;
 import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every VM that the coordinator knows of, and where it is. A VM in migration has a row on each host. Pure.
+ * The rows of {@code qf vms}, which tell an operator where each known VM is. A migrating VM has one on each host. Pure.
  *
  * @param incomplete the hosts that may have VMs which are not listed
  */
@@ -141,7 +141,7 @@ record VmInventory(List<Row> vms, List<String> incomplete) {
                     orDash(row.host),
                     orDash(name),
                     row.vm,
-                    condition == null ? row.state : condition.state().word(),
+                    condition == null ? row.state : condition.stateText(),
                     row.vmClass);
         }
         List<String> lines = new ArrayList<>(vms.isEmpty() ? List.of("no host lists a VM") : table.lines());

@@ -1,20 +1,21 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.IntentState;
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Receipts;
-import io.quorumfence.coordinator.view.Requests;
-import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.coordinator.notify.core.Notifier.Result;
+import io.quorumfence.coordinator.protocol.IntentState;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.Receipts;
+import io.quorumfence.coordinator.protocol.Requests;
+import io.quorumfence.coordinator.protocol.VmState;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.wire.api.PolicyField;
 import io.vertx.core.json.JsonObject;
+import java.lang.annotation.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,43 +29,13 @@ import picocli.CommandLine.Spec;
 final class VmRecoveryCommands {
     private VmRecoveryCommands() {}
 
-    /** The VM that a command is about. */
-    static final class NamedVm {
-        @Parameters(index = "0", paramLabel = "VM", description = "UUID or libvirt name")
-        private String name = "";
-
-        @Mixin
-        private CellOption cell = new CellOption();
-
-        String name() {
-            return name;
-        }
-
-        @Nullable
-        String cell() {
-            return cell.name;
-        }
-
-        String path(String below) {
-            return "/v1/vms/" + Text.encoded(name) + below + Text.inCell(cell.name);
-        }
-    }
-
     @Command(name = "policy", description = "Shows a VM's recovery policy, or changes the parts that are given.")
-    static final class Policy implements Runnable {
-        @SuppressWarnings("NullAway.Init")
-        private CommandSpec spec;
-
-        @Mixin
-        @SuppressWarnings("NullAway.Init")
-        private NamedVm vm;
-
+    static final class Policy extends Subcommand.OnVm {
         @Option(names = "--reset", description = "go back to the VM's libvirt metadata and the defaults")
         private @Nullable Boolean reset;
 
         @Spec
         void addOptions(CommandSpec command) {
-            spec = command;
             for (PolicyField field : PolicyField.ALL) {
                 OptionSpec.Builder option = OptionSpec.builder("--" + field.dashedName())
                         .type(field.type())
@@ -79,8 +50,7 @@ final class VmRecoveryCommands {
         }
 
         @Override
-        public void run() {
-            Qf qf = RecoveryScreens.root(spec);
+        int run() {
             JsonObject body = JsonObject.of("reset", reset);
             for (PolicyField field : PolicyField.ALL) {
                 Object value = spec.findOption(field.dashedName()).getValue();
@@ -88,14 +58,18 @@ final class VmRecoveryCommands {
             }
             body.getMap().values().removeIf(Objects::isNull);
             Received<Receipts.VmWithPolicy> answer = body.isEmpty()
-                    ? Received.get(qf, vm.path("/policy"), Receipts.VmWithPolicy.class)
-                    : Received.change(qf, vm.path("/policy"), body, Receipts.VmWithPolicy.class, "");
+                    ? qf.get(path("/policy"), Receipts.VmWithPolicy.class)
+                    : qf.client()
+                            .post(path("/policy"), body, Duration.ZERO)
+                            .expect("", 200)
+                            .as(Receipts.VmWithPolicy.class);
             Table table = new Table().row("vm", answer.value().vm());
             answer.json()
                     .getJsonObject("policy")
                     .getMap()
                     .forEach((key, value) -> table.row(key, String.valueOf(value)));
             answer.print(qf, table.lines());
+            return Exit.OK;
         }
 
         private static List<String> words(List<?> given) {
@@ -108,24 +82,16 @@ final class VmRecoveryCommands {
 
     @Command(
             name = "migrate",
-            description = "Live-migrates a VM, or moves a stopped one, with the checks of placement."
-                    + " It then returns to no earlier host."
-                    + " Exit code 3 if it cannot move, 4 if it is still moving.")
-    static final class Migrate implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init")
-        private CommandSpec spec;
-
-        @Mixin
-        @SuppressWarnings("NullAway.Init")
-        private NamedVm vm;
-
+            description = "Live-migrates VMs, or moves stopped ones, with the checks of placement."
+                    + " They then return to no earlier host."
+                    + " Exit code 3 if one cannot move, 4 if one is still moving.")
+    static final class Migrate extends VmOrder {
         @Parameters(
-                index = "1",
-                arity = "0..1",
-                paramLabel = "HOST",
-                description = "default: the best other host; its own host keeps it there")
-        private @Nullable String host;
+                arity = "1..*",
+                paramLabel = "VM... [HOST]",
+                hideParamSyntax = true,
+                description = "without a host, each gets the best other one; a VM's own host keeps it there")
+        private List<String> words = new ArrayList<>();
 
         @Option(
                 names = "--from",
@@ -140,15 +106,19 @@ final class VmRecoveryCommands {
         private MoveWait wait = new MoveWait();
 
         @Override
-        public Integer call() throws InterruptedException {
-            Qf qf = RecoveryScreens.root(spec);
-            Wait waiting = new Wait(qf, wait.limitNs());
-            CoordinatorClient.Answer answer = ask(qf, new Requests.Migration(host, from, audit.by.name, audit.why));
+        int run() throws InterruptedException {
+            long waitNs = wait.limitNs();
+            return carryOut(words, true, vms -> waitNs, this::migrate);
+        }
+
+        private Result migrate(Target vm, Wait waiting) throws InterruptedException {
+            CoordinatorClient.Answer answer = qf.client()
+                    .post(path(vm, "/migrate"), new Requests.Migration(vm.host(), from, audit.by.name, audit.why));
             if (answer.status() != 200 || answer.text("state").equals(VmState.STOPPED.word())) {
-                return VmStartCommand.finish(qf, answer, vm, waiting, VmIntent.Goal.MOVE);
+                return VmStartCommand.finish(this, vm, answer, waiting, VmIntent.Goal.MOVE);
             }
-            PlannedVm plan = Received.of(answer.body(), PlannedVm.class).value();
-            Wait.Look<IntentState> end = waiting.forIntent(answer, vm.cell());
+            PlannedVm plan = answer.value(PlannedVm.class);
+            Wait.Look<IntentState> end = waiting.forIntent(answer, cell);
             List<String> partners = end.value().partners();
             List<String> lines = new ArrayList<>(end.progress());
             lines.add(
@@ -163,34 +133,23 @@ final class VmRecoveryCommands {
                         default ->
                             throw new CliFault(
                                     Exit.REFUSED,
-                                    Text.printable("NOT MIGRATED: VM " + plan.name() + ": "
-                                            + end.value().detail()));
+                                    end.value().code(),
+                                    "NOT MIGRATED: VM " + plan.name() + ": "
+                                            + end.value().detail());
                     });
-            PlannedVm now = MoveWait.look(qf, vm.cell()).vms().stream()
+            PlannedVm now = MoveWait.look(qf, cell).vms().stream()
                     .filter(one -> one.vm().equals(plan.vm()))
                     .findFirst()
                     .orElse(plan);
-            Text.print(qf, ApiJson.object(now), lines);
-            return end.exit();
-        }
-
-        private CoordinatorClient.Answer ask(Qf qf, Requests.Migration body) {
-            return qf.client().post(vm.path("/migrate"), ApiJson.object(body), Duration.ZERO);
+            boolean changes = !plan.host().equals(plan.destination());
+            return new Result(end.exit(), ApiJson.object(now).put("changed", changes), lines);
         }
     }
 
     @Command(
             name = "retry",
             description = "Forgets a VM's crashes, failed starts and aborted migrations, so that recovery tries again.")
-    static final class Retry implements Runnable {
-        @Spec
-        @SuppressWarnings("NullAway.Init")
-        private CommandSpec spec;
-
-        @Mixin
-        @SuppressWarnings("NullAway.Init")
-        private NamedVm vm;
-
+    static final class Retry extends Subcommand.OnVm {
         @Option(
                 names = "--force",
                 description =
@@ -200,44 +159,35 @@ final class VmRecoveryCommands {
         private boolean force;
 
         @Override
-        public void run() {
-            Qf qf = RecoveryScreens.root(spec);
+        int run() {
             String done = force
-                    ? "VM " + vm.name + " may start from its last known definition"
-                    : "the failures of VM " + vm.name + " are cleared";
-            Received.change(qf, vm.path("/retry"), new Requests.Retry(force), Receipts.VmWithPolicy.class, "")
+                    ? "VM " + vm + " may start from its last known definition"
+                    : "the failures of VM " + vm + " are cleared";
+            qf.change(path("/retry"), new Requests.Retry(force), Receipts.VmWithPolicy.class, "")
                     .print(qf, List.of(done + "; qf status shows what follows"));
+            return Exit.OK;
         }
     }
 
     @Command(name = "forget", description = "Stops trying to restart a VM that is down. Deletes no definition or disk.")
-    static final class Forget implements Runnable {
-        @Spec
-        @SuppressWarnings("NullAway.Init")
-        private CommandSpec spec;
-
-        @Mixin
-        @SuppressWarnings("NullAway.Init")
-        private NamedVm vm;
-
+    static final class Forget extends Subcommand.OnVm {
         @Option(
                 names = "--definition",
                 description = "instead, take a stopped VM whose host is gone out of the catalog")
         private boolean definition;
 
         @Override
-        public void run() {
-            Qf qf = RecoveryScreens.root(spec);
+        int run() {
+            JsonObject body = definition ? JsonObject.of("definition", true) : new JsonObject();
             String done = definition
                     ? " has left the catalog; its disks stay"
                     : " is forgotten, and stays off until its owner starts it";
-            Received.change(
-                            qf,
-                            vm.path("/forget"),
-                            definition ? JsonObject.of("definition", true) : new JsonObject(),
-                            Receipts.VmWithPolicy.class,
-                            "")
-                    .print(qf, List.of("VM " + vm.name + done));
+            qf.client()
+                    .post(path("/forget"), body, Duration.ZERO)
+                    .expect("", 200)
+                    .as(Receipts.VmWithPolicy.class)
+                    .print(qf, List.of("VM " + vm + done));
+            return Exit.OK;
         }
     }
 }

@@ -1,33 +1,29 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.IntentState;
-import io.quorumfence.coordinator.view.Stopping;
-import java.time.Duration;
+import io.quorumfence.coordinator.notify.core.Notifier.Result;
+import io.quorumfence.coordinator.protocol.IntentState;
+import io.quorumfence.coordinator.protocol.Stopping;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
+import java.lang.annotation.Target;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-/** {@code qf vm shutdown|stop VM}. */
+/** {@code qf vm shutdown|stop VM...}. */
 final class VmStopCommands {
 
     private VmStopCommands() {}
 
     @Command(
             name = "shutdown",
-            description = "Asks a VM's guest to shut down. The VM then stays off."
-                    + " Exit code 3 if it keeps running, 4 if it is still shutting down.")
-    static final class ShutDown implements Callable<Integer> {
-        @Mixin
-        private Target target = new Target();
-
+            description = "Asks the guests of VMs to shut down. The VMs then stay off."
+                    + " Exit code 3 if one keeps running, 4 if one is still shutting down.")
+    static final class ShutDown extends Stop {
         @Option(
                 names = {"--deadline", "--timeout"},
                 paramLabel = "TIME",
@@ -36,40 +32,33 @@ final class VmStopCommands {
 
         @Option(
                 names = {"-f", "--force"},
-                description = "the same as qf vm stop")
+                description = "the same as qf vm stop, which loses unsaved data")
         private boolean force;
 
         @Override
-        public Integer call() throws InterruptedException {
+        int run() throws InterruptedException {
             if (force && deadline != null) {
                 throw new CliFault(Exit.USAGE, "--force stops the VM at once, and takes no --deadline");
             }
-            return force ? target.destroy() : target.shutDown(deadline == null ? "5m" : deadline);
+            return force ? destroy() : shutDown(deadline == null ? "5m" : deadline);
         }
     }
 
     @Command(
             name = "stop",
-            description = "Stops a VM at once, like pulling its plug. The VM then stays off."
-                    + " Exit code 3 if it keeps running, 4 if it is still stopping.")
-    static final class Destroy implements Callable<Integer> {
-        @Mixin
-        private Target target = new Target();
-
+            description = "Stops VMs at once, like pulling their plugs, which loses unsaved data. They then stay off."
+                    + " Exit code 3 if one keeps running, 4 if one is still stopping.")
+    static final class Destroy extends Stop {
         @Override
-        public Integer call() throws InterruptedException {
-            return target.destroy();
+        int run() throws InterruptedException {
+            return destroy();
         }
     }
 
-    /** The VM, the order and the wait for its end. */
-    static final class Target {
-        @Spec(Spec.Target.MIXEE)
-        @SuppressWarnings("NullAway.Init")
-        private CommandSpec spec;
-
-        @Parameters(index = "0", paramLabel = "VM", description = "UUID or libvirt name")
-        private String name = "";
+    /** The VMs, the order and the wait for their end. */
+    abstract static class Stop extends VmOrder {
+        @Parameters(arity = "1..*", paramLabel = "VM", description = "UUID or libvirt name")
+        private List<String> words = new ArrayList<>();
 
         @Mixin
         private StopOptions options = new StopOptions();
@@ -83,33 +72,32 @@ final class VmStopCommands {
         }
 
         private int stop(String route, Record body) throws InterruptedException {
-            Qf qf = RecoveryScreens.root(spec);
-            Wait wait = new Wait(qf, options.waitNs());
-            String path = "/v1/vms/" + Text.encoded(name) + route + Text.inCell(options.cell.name);
-            CoordinatorClient.Answer answer = qf.client().post(path, ApiJson.object(body), Duration.ZERO);
-            Stopping.VmStop vm = Received.accepted(answer, Stopping.VmStop.class, "VM " + name + ": ")
-                    .value();
-            Wait.Look<IntentState> end = wait.forIntent(answer, options.cell.name);
-            switch (end.exit()) {
-                case Exit.OK ->
-                    print(qf, vm, "stopped", end.value().changed(), "is off, and stays off until you start it");
-                case Exit.PENDING ->
-                    print(qf, vm, "stopping", true, "has not ended yet on " + vm.host() + "; see qf vms");
-                default ->
-                    throw new CliFault(
-                            Exit.REFUSED,
-                            Text.printable("NOT STOPPED: VM " + vm.name() + " on " + vm.host() + ": "
-                                    + end.value().detail()));
-            }
-            return end.exit();
+            long waitNs = options.waitNs();
+            return carryOut(words, false, vms -> waitNs, (vm, wait) -> stop(vm, route, body, wait));
         }
 
-        private static void print(Qf qf, Stopping.VmStop vm, String state, boolean changed, String text) {
-            Text.print(
-                    qf,
-                    ApiJson.object(new Stopping.VmStop(vm.vm(), vm.name(), vm.host(), state))
-                            .put("changed", changed),
-                    List.of(state.toUpperCase(Locale.ROOT) + ": VM " + vm.name() + " " + text));
+        private Result stop(Target vm, String route, Record body, Wait wait) throws InterruptedException {
+            CoordinatorClient.Answer answer = qf.client().post(path(vm, route), body);
+            Stopping.VmStop stop =
+                    answer.expect("VM " + vm.name() + ": ", 200, 202).value(Stopping.VmStop.class);
+            Wait.Look<IntentState> end = wait.forIntent(answer, cell);
+            if (end.exit() == Exit.REFUSED) {
+                throw new CliFault(
+                        Exit.REFUSED,
+                        end.value().code(),
+                        "NOT STOPPED: VM " + stop.name() + " on " + stop.host() + ": "
+                                + end.value().detail());
+            }
+            boolean isOff = end.exit() == Exit.OK;
+            String state = isOff ? "stopped" : "stopping";
+            String text = isOff
+                    ? "is off, and stays off until you start it"
+                    : "has not ended yet on " + stop.host() + "; see qf vms";
+            return new Result(
+                    end.exit(),
+                    ApiJson.object(new Stopping.VmStop(stop.vm(), stop.name(), stop.host(), state))
+                            .put("changed", !isOff || end.value().changed()),
+                    List.of(state.toUpperCase(Locale.ROOT) + ": VM " + stop.name() + " " + text));
         }
     }
 }

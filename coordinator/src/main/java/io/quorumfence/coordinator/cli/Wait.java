@@ -1,6 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.IntentState;
+import io.quorumfence.coordinator.protocol.IntentState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -31,10 +31,17 @@ final class Wait {
     private final Qf qf;
     private final long begunNs = System.nanoTime();
     private final long limitNs;
+    private final int together;
     private long informedNs = System.nanoTime();
 
     /** The limit counts from now, for all waits together. */
     Wait(Qf qf, long limitNs) {
+        this(qf, limitNs, 1);
+    }
+
+    /** One of so many waits at a time. They show no progress, and look at most 20 times a second together. */
+    Wait(Qf qf, long limitNs, int together) {
+        this.together = together;
         this.qf = qf;
         this.limitNs = limitNs;
     }
@@ -42,7 +49,7 @@ final class Wait {
     /** Looks until the work is done, has been stuck for the time of {@code patience}, or the limit is over. */
     <T> Look<T> until(Duration patience, Supplier<Look<T>> look) throws InterruptedException {
         ProgressPace progress = new ProgressPace();
-        for (long movedNs = System.nanoTime(); ; Thread.sleep(LOOK_MS)) {
+        for (long movedNs = System.nanoTime(); ; Thread.sleep(Math.max(LOOK_MS, together * 50L))) {
             Look<T> now = look.get();
             long nowNs = System.nanoTime();
             if (now.exit == Exit.PENDING) {
@@ -53,7 +60,7 @@ final class Wait {
             if (nowNs - begunNs >= limitNs) {
                 return new Look<>(now.value, Exit.PENDING, now.progress);
             }
-            progress.show(qf, now.progress);
+            progress.show(qf, together == 1 ? now.progress : List.of());
         }
     }
 
@@ -62,13 +69,14 @@ final class Wait {
         return until(Duration.ZERO, () -> {
             // A command that finds nothing to do makes no intent.
             IntentState now = accepted.intent() == null ? unchanged("done", "") : read(accepted.intent(), cell);
-            List<String> progress = now.state().equals("open")
+            List<String> progress = together == 1
+                            && now.state().equals("open")
                             && Set.of("migrate", "balance").contains(now.goal())
                     ? MigrationLines.among(
                             MoveWait.look(qf, cell),
                             vm -> vm.vm().equals(now.vm()) || now.partners().contains(vm.name()))
                     : List.of();
-            boolean isTold = !progress.isEmpty() || now.detail().isEmpty();
+            boolean isTold = together > 1 || !progress.isEmpty() || now.detail().isEmpty();
             return new Look<>(
                     now,
                     now.state().equals("done"),
@@ -82,10 +90,10 @@ final class Wait {
         CoordinatorClient.Answer answer = qf.client().look("/v1/intents/" + Text.encoded(id) + Text.inCell(cell));
         if (answer.status() == 200) {
             informedNs = System.nanoTime();
-            return Received.of(answer.body(), IntentState.class).value();
+            return answer.value(IntentState.class);
         }
         if (!Set.of(404, 429, 503).contains(answer.status()) || System.nanoTime() - informedNs > BLIND_NS) {
-            throw CoordinatorClient.fault(answer);
+            throw answer.fault();
         }
         return unchanged("open", answer.text("detail"));
     }

@@ -1,9 +1,9 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.Decisions;
-import io.quorumfence.coordinator.view.Hosts;
-import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmListing;
+import io.quorumfence.coordinator.protocol.Decisions;
+import io.quorumfence.coordinator.protocol.Hosts;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.VmListing;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,27 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code qf watch}. */
 @Command(name = "watch", description = "Prints one line for each change of hosts, VMs and requests, until interrupted.")
-final class WatchCommand implements Callable<Integer> {
+final class WatchCommand extends Subcommand.InCell {
     private static final long INTERVAL_MS = 1_000;
     private static final int FEW = 20;
     private static final int MOST = 1_000;
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private Qf qf;
-
-    @Mixin
-    private CellOption cell = new CellOption();
 
     @Option(names = "--count", paramLabel = "N", description = "end after N polls, which are a second apart")
     private long count = Long.MAX_VALUE;
@@ -43,17 +33,17 @@ final class WatchCommand implements Callable<Integer> {
     private boolean historyLost;
 
     @Override
-    public Integer call() {
+    int run() {
         if (count < 1) {
             throw new CliFault(Exit.USAGE, "--count must be 1 or more");
         }
-        CoordinatorClient client = qf.client();
-        poll(client);
+
+        poll();
         try {
             // checkError flushes, and is true once the reader of a pipe has gone.
             for (long done = 1; !qf.out().checkError() && !System.out.checkError() && done < count; done++) {
                 Thread.sleep(INTERVAL_MS);
-                pollOrReportLoss(client);
+                pollOrReportLoss();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -61,9 +51,9 @@ final class WatchCommand implements Callable<Integer> {
         return lost ? Exit.UNAVAILABLE : Exit.OK;
     }
 
-    private void pollOrReportLoss(CoordinatorClient client) {
+    private void pollOrReportLoss() {
         try {
-            poll(client);
+            poll();
         } catch (CliFault fault) {
             if (fault.exit() == Exit.NOT_PERMITTED || fault.exit() == Exit.USAGE) {
                 throw fault;
@@ -75,9 +65,9 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    private void poll(CoordinatorClient client) {
-        List<Hosts.CellHosts> cells = CellPages.cells(client, cell.name);
-        List<VmListing.CellVms> vms = CellPages.conditions(client, false);
+    private void poll() {
+        List<Hosts.CellHosts> cells = cells();
+        List<VmListing.CellVms> vms = conditions(false);
         if (lost) {
             print("The coordinator answers again.");
             lost = false;
@@ -91,37 +81,32 @@ final class WatchCommand implements Callable<Integer> {
                     .next(one, here)
                     .forEach(this::print);
         }
-        printNewVerdicts(client);
+        printNewVerdicts();
     }
 
     /** Reads a short page of the history each time, and the long one only when there is news. */
-    private void printNewVerdicts(CoordinatorClient client) {
+    private void printNewVerdicts() {
         Set<List<String>> before = knownVerdicts;
         if (before != null
-                && verdicts(client, FEW).orElse(List.of()).stream()
-                        .map(Judged::key)
-                        .allMatch(before::contains)) {
+                && verdicts(FEW).orElse(List.of()).stream().map(Judged::key).allMatch(before::contains)) {
             return;
         }
-        verdicts(client, MOST).ifPresent(rows -> {
+        verdicts(MOST).ifPresent(rows -> {
             rows.stream()
-                    .filter(row -> cell.name == null || row.cell() == null || cell.name.equals(row.cell()))
+                    .filter(row -> cell == null || row.cell() == null || cell.equals(row.cell()))
                     .filter(row -> before != null && !before.contains(row.key()))
                     .forEach(row -> print(row.sentence()));
             knownVerdicts = rows.stream().map(Judged::key).collect(Collectors.toSet());
         });
     }
 
-    private Optional<List<Judged>> verdicts(CoordinatorClient client, int limit) {
-        CoordinatorClient.Answer answer = client.look("/v1/decisions?limit=" + limit);
+    private Optional<List<Judged>> verdicts(int limit) {
+        CoordinatorClient.Answer answer = qf.client().look("/v1/decisions?limit=" + limit);
         if (answer.status() != 200 && !historyLost) {
             print("Requests cannot be shown: " + answer.text("detail"));
         }
         historyLost = answer.status() != 200;
-        return historyLost
-                ? Optional.empty()
-                : Optional.of(
-                        Judged.all(Received.of(answer.body(), Decisions.class).value()));
+        return historyLost ? Optional.empty() : Optional.of(Judged.all(answer.value(Decisions.class)));
     }
 
     private void print(String text) {

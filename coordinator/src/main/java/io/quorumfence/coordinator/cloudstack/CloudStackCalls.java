@@ -1,14 +1,14 @@
 package io.quorumfence.coordinator.cloudstack;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Call;
-import io.quorumfence.coordinator.core.cloudstack.CloudEvent;
-import io.quorumfence.coordinator.core.cloudstack.CloudHost;
-import io.quorumfence.coordinator.core.cloudstack.CloudHost.Guests;
-import io.quorumfence.coordinator.core.cloudstack.CloudHost.Mark;
-import io.quorumfence.coordinator.core.cloudstack.CloudRules;
-import io.quorumfence.coordinator.core.cloudstack.CloudSize;
-import io.quorumfence.coordinator.core.cloudstack.CloudVm;
-import io.quorumfence.coordinator.core.cloudstack.VmKind;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand.Call;
+import io.quorumfence.coordinator.cloudstack.core.CloudEvent;
+import io.quorumfence.coordinator.cloudstack.core.CloudHost;
+import io.quorumfence.coordinator.cloudstack.core.CloudHost.Guests;
+import io.quorumfence.coordinator.cloudstack.core.CloudHost.Mark;
+import io.quorumfence.coordinator.cloudstack.core.CloudRules;
+import io.quorumfence.coordinator.cloudstack.core.CloudSize;
+import io.quorumfence.coordinator.cloudstack.core.CloudVm;
+import io.quorumfence.coordinator.cloudstack.core.VmKind;
 import io.quorumfence.model.VmId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;

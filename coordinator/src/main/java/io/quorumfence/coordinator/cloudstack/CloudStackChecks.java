@@ -1,16 +1,18 @@
 package io.quorumfence.coordinator.cloudstack;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
-import io.quorumfence.coordinator.core.cloudstack.CloudForecast.Restart;
-import io.quorumfence.coordinator.core.cloudstack.CloudHost;
-import io.quorumfence.coordinator.core.cloudstack.CloudHost.Guests;
-import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
-import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
-import io.quorumfence.coordinator.core.cloudstack.HostMapping;
-import io.quorumfence.coordinator.core.recovery.JobWatch;
-import io.quorumfence.coordinator.core.recovery.Risks;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand.Api;
+import io.quorumfence.coordinator.cloudstack.core.CloudForecast.Restart;
+import io.quorumfence.coordinator.cloudstack.core.CloudHost;
+import io.quorumfence.coordinator.cloudstack.core.CloudHost.Guests;
+import io.quorumfence.coordinator.cloudstack.core.CloudStackPlanner;
+import io.quorumfence.coordinator.cloudstack.core.CloudStatus;
+import io.quorumfence.coordinator.cloudstack.core.HostMapping;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.protocol.Alert;
+import io.quorumfence.coordinator.protocol.CloudStackReport.CheckResult;
+import io.quorumfence.coordinator.recovery.core.JobWatch;
+import io.quorumfence.coordinator.recovery.core.Risks;
+import io.quorumfence.coordinator.recovery.core.plan.RecoveryCommand;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.AlertCode;
@@ -88,10 +90,7 @@ public final class CloudStackChecks {
     private final RuleReader rules;
     private final LossForecasts forecasts;
     private final CloudStackLoop loop;
-    private @Nullable Future<List<Finding>> running;
-
-    /** One result, in the doctor's form. The level is OK, NOTE, WARN or FAIL. */
-    public record Finding(String level, String check, String text, String remedy) {}
+    private @Nullable Future<List<CheckResult>> running;
 
     CloudStackChecks(
             CellId cell,
@@ -117,7 +116,12 @@ public final class CloudStackChecks {
     /** Keeps the forecast for {@link #risks} current. */
     void tick() {
         forecasts.tick(
-                () -> outlooks().stream().anyMatch(vm -> vm.phase() == CloudOutlook.Phase.RESTARTING), gate.nowNs());
+                () -> statuses().stream().anyMatch(vm -> vm.phase() == CloudStatus.Phase.RESTARTING), gate.nowNs());
+    }
+
+    /** See {@link CloudStackPlanner#destinations}. */
+    List<RecoveryCommand.Accept> destinations() {
+        return planner.destinations(forecasts.trusted(), gate.state(), gate.nowNs());
     }
 
     /** At most one about the jobs, because all depend on the same server. */
@@ -132,9 +136,9 @@ public final class CloudStackChecks {
 
     /** The running VMs that CloudStack would not restart, by the last reading. */
     public Risks risks() {
-        return forecasts.risks(outlooks().stream()
-                .filter(CloudOutlook::isAwaited)
-                .map(CloudOutlook::vm)
+        return forecasts.risks(statuses().stream()
+                .filter(CloudStatus::isAwaited)
+                .map(CloudStatus::vm)
                 .collect(Collectors.toSet()));
     }
 
@@ -148,9 +152,9 @@ public final class CloudStackChecks {
     }
 
     /** Never fails. Callers at the same time share one run, which spares the management server. */
-    public Future<List<Finding>> run() {
+    public Future<List<CheckResult>> run() {
         if (running == null || running.isComplete()) {
-            Future<List<Finding>> checks = api.request("listCapabilities", Map.of())
+            Future<List<CheckResult>> checks = api.request("listCapabilities", Map.of())
                     .compose(answer -> joined(List.of(
                             release(answer.getJsonObject("capability").getString("cloudstackversion", "")),
                             joined(COMMANDS.stream().map(this::permission).toList()),
@@ -176,9 +180,9 @@ public final class CloudStackChecks {
         return running;
     }
 
-    private static Future<List<Finding>> release(String version) {
+    private static Future<List<CheckResult>> release(String version) {
         boolean isTooOld = version.matches("4\\.(\\d|1[0-6])\\..*");
-        List<Finding> found = new ArrayList<>(
+        List<CheckResult> found = new ArrayList<>(
                 isTooOld
                         ? one(
                                 "FAIL",
@@ -196,7 +200,7 @@ public final class CloudStackChecks {
         return Future.succeededFuture(found);
     }
 
-    private Future<List<Finding>> permission(String command) {
+    private Future<List<CheckResult>> permission(String command) {
         boolean isRequired = REQUIRED.contains(command);
         String effect = isRequired
                 ? ""
@@ -212,7 +216,7 @@ public final class CloudStackChecks {
     }
 
     /** They matter while no coordinator runs. A shorter interval alone makes CloudStack give up sooner. */
-    private Future<List<Finding>> retries() {
+    private Future<List<CheckResult>> retries() {
         Future<Long> interval = number("restart.retry.interval", 600);
         Future<Long> tries = number("max.retries", 5);
         Future<Long> sleep = number("time.to.sleep", 60);
@@ -232,15 +236,11 @@ public final class CloudStackChecks {
                                     "set max.retries to " + enough
                                             + " or raise restart.retry.interval, then restart each management server");
                 })
-                .otherwise(cause -> one(
-                        "WARN",
-                        SETTINGS,
-                        "retries are not checked: " + cause.getMessage(),
-                        "allow listConfigurations"));
+                .otherwise(cause -> unreadSetting("retries are", cause));
     }
 
     /** Before 4.20 the setting did not bind administrators. Without listall, the user's own account is listed. */
-    private Future<List<Finding>> forcedStops(String version) {
+    private Future<List<CheckResult>> forcedStops(String version) {
         if (version.matches("4\\.1?\\d\\..*")) {
             return Future.succeededFuture(List.of());
         }
@@ -254,27 +254,23 @@ public final class CloudStackChecks {
                                         own.get(0).getString("id"))
                                 : Map.of("name", FORCED_STOPS)))
                 .map(value -> value.filter("false"::equalsIgnoreCase).isEmpty()
-                        ? List.<Finding>of()
+                        ? List.<CheckResult>of()
                         : one(
                                 "WARN",
                                 SETTINGS,
                                 FORCED_STOPS
                                         + " is false, so CloudStack frees a dead host's VMs one by one, in 2 s each",
                                 "set it to true in the settings of the coordinator's account"))
-                .otherwise(cause -> one(
-                        "WARN",
-                        SETTINGS,
-                        FORCED_STOPS + " is not checked: " + cause.getMessage(),
-                        "allow listConfigurations"));
+                .otherwise(cause -> unreadSetting(FORCED_STOPS + " is", cause));
     }
 
-    private Future<List<Finding>> capacity() {
+    private Future<List<CheckResult>> capacity() {
         return forecasts
                 .current()
                 .map(all -> Stream.concat(
                                 forecasts.storageFaults().stream()
-                                        .map(text ->
-                                                new Finding("WARN", STORAGE, text, AlertCode.CLOUD_STORAGE.remedy())),
+                                        .map(text -> new CheckResult(
+                                                "WARN", STORAGE, text, AlertCode.CLOUD_STORAGE.remedy())),
                                 all.entrySet().stream()
                                         .filter(host -> host.getValue().stream()
                                                 .anyMatch(vm -> vm.cloud().isHa()))
@@ -287,7 +283,7 @@ public final class CloudStackChecks {
                         "check the user's role and the management server's load"));
     }
 
-    private static Finding capacity(HostId host, List<Restart> restarts) {
+    private static CheckResult capacity(HostId host, List<Restart> restarts) {
         String vms =
                 Phrases.count(restarts.stream().filter(vm -> vm.cloud().isHa()).count(), "HA VM");
         List<String> problems = restarts.stream()
@@ -295,8 +291,8 @@ public final class CloudStackChecks {
                 .filter(why -> !why.isEmpty())
                 .toList();
         return problems.isEmpty()
-                ? new Finding("OK", CAPACITY, "if " + host + " fails, CloudStack has room for its " + vms, "")
-                : new Finding(
+                ? new CheckResult("OK", CAPACITY, "if " + host + " fails, CloudStack has room for its " + vms, "")
+                : new CheckResult(
                         "WARN",
                         CAPACITY,
                         "if " + host + " fails, " + problems.size() + " of its " + vms + " would stay down. "
@@ -304,7 +300,7 @@ public final class CloudStackChecks {
                         "add capacity or remove that cause; qf plan --lose " + host + " lists the VMs");
     }
 
-    private Future<List<Finding>> haTag() {
+    private Future<List<CheckResult>> haTag() {
         return rules.setting(Map.of("name", "ha.tag"))
                 .otherwise(Optional.empty())
                 .map(tag -> tag.orElse("").isBlank()
@@ -321,7 +317,7 @@ public final class CloudStackChecks {
                 .map(value -> value.map(String::strip).map(Long::parseLong).orElse(standard));
     }
 
-    private Future<List<Finding>> servers(Set<HostId> hosts, HostMapping mapping, List<JsonObject> listed) {
+    private Future<List<CheckResult>> servers(Set<HostId> hosts, HostMapping mapping, List<JsonObject> listed) {
         Future<List<JsonObject>> servers = api.list("listManagementServers", "managementserver", Map.of());
         Future<Long> thresholdMs = number("cluster.heartbeat.threshold", 150_000);
         return Future.all(servers, thresholdMs)
@@ -329,7 +325,7 @@ public final class CloudStackChecks {
                     String delay = servers.result().size() > 1
                             ? "for " + thresholdMs.result() / 1_000 + " s (cluster.heartbeat.threshold)"
                             : "until that server is back";
-                    List<Finding> found = new ArrayList<>();
+                    List<CheckResult> found = new ArrayList<>();
                     for (HostId host : hosts) {
                         String id = mapping.of(host).map(CloudHost::id).orElse("");
                         String owner = listed.stream()
@@ -360,9 +356,9 @@ public final class CloudStackChecks {
                         "allow listManagementServers and listConfigurations"));
     }
 
-    private static Finding serverOn(HostId host, String server, boolean isOwner, String delay) {
+    private static CheckResult serverOn(HostId host, String server, boolean isOwner, String delay) {
         String text = "management server " + server + " runs on " + host;
-        return new Finding(
+        return new CheckResult(
                 isOwner ? "WARN" : "NOTE",
                 HOSTS,
                 isOwner
@@ -371,7 +367,7 @@ public final class CloudStackChecks {
                 "keep the cloudstack-agent of " + host + " connected to a management server on another machine");
     }
 
-    private Future<List<Finding>> hosts() {
+    private Future<List<CheckResult>> hosts() {
         return new CloudStackCalls(api)
                 .listHosts()
                 .compose(listed -> {
@@ -392,8 +388,8 @@ public final class CloudStackChecks {
                 .otherwise(cause -> one("FAIL", HOSTS, "not checked: " + cause.getMessage(), "check the user's role"));
     }
 
-    private static List<Finding> pairs(Set<HostId> hosts, HostMapping mapping) {
-        List<Finding> found = new ArrayList<>();
+    private static List<CheckResult> pairs(Set<HostId> hosts, HostMapping mapping) {
+        List<CheckResult> found = new ArrayList<>();
         for (HostId host : hosts) {
             found.addAll(mapping.of(host)
                     .map(cloud -> one(
@@ -415,15 +411,15 @@ public final class CloudStackChecks {
         return found;
     }
 
-    private Future<List<Finding>> haSettings(List<JsonObject> hosts) {
-        Stream<Future<List<Finding>>> hostHa = hosts.stream()
+    private Future<List<CheckResult>> haSettings(List<JsonObject> hosts) {
+        Stream<Future<List<CheckResult>>> hostHa = hosts.stream()
                 .filter(host -> host.getJsonObject("hostha", new JsonObject()).getBoolean("haenable", false))
                 .map(host -> Future.succeededFuture(one(
                         "WARN",
                         SETTINGS,
                         "Host HA may reset " + host.getString("name") + " on its own judgement",
                         "call disableHAForHost")));
-        Stream<Future<List<Finding>>> vmHa = hosts.stream()
+        Stream<Future<List<CheckResult>>> vmHa = hosts.stream()
                 .map(host -> host.getString("zoneid"))
                 .distinct()
                 .map(zone -> rules.setting(Map.of("name", "vm.ha.enabled", "zoneid", zone))
@@ -433,33 +429,32 @@ public final class CloudStackChecks {
         return joined(Stream.concat(hostHa, vmHa).toList());
     }
 
-    private Future<List<Finding>> advice(String name, Predicate<String> isBad, String effect, String better) {
+    private Future<List<CheckResult>> advice(String name, Predicate<String> isBad, String effect, String better) {
         return rules.setting(Map.of("name", name))
                 .map(value -> value.filter(isBad)
                         .map(bad -> one("WARN", SETTINGS, effect.formatted(bad), "set " + name + " to " + better))
                         .orElse(List.of()))
-                .otherwise(cause -> one(
-                        "WARN", SETTINGS, name + " is not checked: " + cause.getMessage(), "allow listConfigurations"));
+                .otherwise(cause -> unreadSetting(name + " is", cause));
     }
 
     /** What has become of the VMs that this coordinator follows. */
-    public List<CloudOutlook> outlooks() {
-        return planner.outlooks(gate.state(), gate.nowNs());
+    public List<CloudStatus> statuses() {
+        return planner.statuses(gate.state(), gate.nowNs());
     }
 
     /** For each host that still has VMs to come back: how many are back, and why the others are not. */
-    private List<Finding> vms() {
-        List<Finding> found = new ArrayList<>();
-        outlooks().stream()
-                .collect(Collectors.groupingBy(CloudOutlook::host, TreeMap::new, Collectors.toList()))
+    private List<CheckResult> vms() {
+        List<CheckResult> found = new ArrayList<>();
+        statuses().stream()
+                .collect(Collectors.groupingBy(CloudStatus::host, TreeMap::new, Collectors.toList()))
                 .forEach((host, vms) -> {
-                    List<CloudOutlook> awaited =
-                            vms.stream().filter(CloudOutlook::isAwaited).toList();
+                    List<CloudStatus> awaited =
+                            vms.stream().filter(CloudStatus::isAwaited).toList();
                     long back = vms.stream()
-                            .filter(vm -> vm.phase() == CloudOutlook.Phase.RUNNING)
+                            .filter(vm -> vm.phase() == CloudStatus.Phase.RUNNING)
                             .count();
                     if (back + awaited.size() > 0) {
-                        found.add(new Finding(
+                        found.add(new CheckResult(
                                 awaited.isEmpty() ? "OK" : "WARN",
                                 VMS,
                                 back + " of " + Phrases.count(back + awaited.size(), "VM") + " of " + host
@@ -467,28 +462,28 @@ public final class CloudStackChecks {
                                 ""));
                     }
                     awaited.stream()
-                            .collect(Collectors.groupingBy(CloudOutlook::reason, TreeMap::new, Collectors.toList()))
+                            .collect(Collectors.groupingBy(CloudStatus::reason, TreeMap::new, Collectors.toList()))
                             .values()
                             .forEach(alike -> found.add(notBack(alike)));
                 });
         return found;
     }
 
-    private static Finding notBack(List<CloudOutlook> alike) {
-        boolean isDown = alike.stream().anyMatch(vm -> vm.phase() == CloudOutlook.Phase.BLOCKED);
+    private static CheckResult notBack(List<CloudStatus> alike) {
+        boolean isDown = alike.stream().anyMatch(vm -> vm.phase() == CloudStatus.Phase.BLOCKED);
         String names = Phrases.some(alike.stream()
                 .map(vm -> vm.name().isEmpty() ? vm.vm().toString() : vm.name())
                 .toList());
         String state = names + Phrases.agreeing(alike.size(), " is ", " are ") + (isDown ? "down." : "restarting.");
         RecoveryRefusal refusal = alike.get(0).refusal();
-        return new Finding(
+        return new CheckResult(
                 isDown ? "FAIL" : "WARN",
                 VMS,
                 Phrases.joined(state, alike.get(0).reason()),
                 refusal == null ? "" : refusal.remedy());
     }
 
-    private List<Finding> state() {
+    private List<CheckResult> state() {
         if (planner.isDryRun(gate.state(), gate.nowNs())) {
             return one("NOTE", STATE, "dry run: calls are only recorded", "end shadow mode, and remove dryRun");
         }
@@ -497,11 +492,16 @@ public final class CloudStackChecks {
                 .orElse(one("OK", STATE, "CloudStack is told of every proof", ""));
     }
 
-    private static List<Finding> one(String level, String check, String text, String remedy) {
-        return List.of(new Finding(level, check, text, remedy));
+    /** @param subject such as "retries are" */
+    private static List<CheckResult> unreadSetting(String subject, Throwable cause) {
+        return one("WARN", SETTINGS, subject + " not checked: " + cause.getMessage(), "allow listConfigurations");
     }
 
-    private static Future<List<Finding>> joined(List<Future<List<Finding>>> parts) {
+    private static List<CheckResult> one(String level, String check, String text, String remedy) {
+        return List.of(new CheckResult(level, check, text, remedy));
+    }
+
+    private static Future<List<CheckResult>> joined(List<Future<List<CheckResult>>> parts) {
         return Future.all(parts)
                 .map(all ->
                         parts.stream().flatMap(part -> part.result().stream()).toList());

@@ -2,15 +2,17 @@ package io.quorumfence.coordinator.cloudstack;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorumfence.coordinator.agents.PageAnswer;
+import io.quorumfence.coordinator.cell.AgentCalls;
+import io.quorumfence.coordinator.cloudstack.core.CloudStackPlanner;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
-import io.quorumfence.coordinator.core.GateState;
-import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.store.EventLog;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.core.GateState;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.history.core.CellEvent;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -27,12 +29,18 @@ import org.slf4j.LoggerFactory;
 /** Runs a loop for each cell that has a {@code cloudstack} section, on the gate's event loop. */
 public final class CloudStackLoops {
     private static final Logger LOG = LoggerFactory.getLogger(CloudStackLoops.class);
+    private static final long CALL_MS = 2_000;
 
     private CloudStackLoops() {}
 
     /** Gives each cell's checks. The loops end with the gate. */
     public static Map<CellId, CloudStackChecks> startAll(
-            Vertx vertx, GateLoop gate, CoordinatorConfig config, EventLog history, MeterRegistry meters) {
+            Vertx vertx,
+            GateLoop gate,
+            AgentCalls agents,
+            CoordinatorConfig config,
+            History history,
+            MeterRegistry meters) {
         Map<CellId, CloudStackChecks> checks = new LinkedHashMap<>();
         config.cloudStack().forEach((cell, settings) -> {
             BiPredicate<HostId, String> isNamed = (host, name) -> gate.address(cell, host)
@@ -52,6 +60,16 @@ public final class CloudStackLoops {
                     isReady.set(planner.obstacle(gate.state(), gate.nowNs()).isEmpty());
                 }
             });
+            vertx.setPeriodic(RecoveryCalls.Destinations.PERIOD.toMillis(), id -> {
+                if (!gate.isStopped()) {
+                    checked.destinations()
+                            .forEach(word -> gate.address(cell, word.agent())
+                                    .ifPresent(agent -> agents.post(
+                                                    agent, RecoveryCalls.DESTINATIONS, word.destinations(), CALL_MS)
+                                            .onFailure(cause -> LOG.debug(
+                                                    "cloudstack host={} took no destinations", word.agent(), cause))));
+                }
+            });
             Gauge.builder("quorumfence_cloudstack_ready", () -> isReady.get() ? 1 : 0)
                     .description("1 while CloudStack answers and every host enforces the hook")
                     .tag("cell", cell.value())
@@ -60,7 +78,7 @@ public final class CloudStackLoops {
         return checks;
     }
 
-    private record InCoordinator(CellId cell, GateLoop loop, EventLog history) implements CloudStackLoop.Surroundings {
+    private record InCoordinator(CellId cell, GateLoop loop, History history) implements CloudStackLoop.Surroundings {
         @Override
         public GateState gate() {
             return loop.state();
@@ -73,13 +91,15 @@ public final class CloudStackLoops {
 
         @Override
         public Future<Optional<JsonObject>> hookPage(HostId host) {
-            return loop.page(loop.address(cell, host).orElseThrow(), "/v1/hook").map(PageAnswer::page);
+            return loop.calls()
+                    .page(loop.address(cell, host).orElseThrow(), "/v1/hook")
+                    .map(reply -> Optional.ofNullable(reply.body()));
         }
 
         @Override
         public void record(HostId host, @Nullable VmId vm, String text) {
             LOG.info("cloudstack cell={} host={}{} {}", cell, host, vm == null ? "" : " vm=" + vm, text);
-            history.add(cell, new EventLog.Event("cloudstack", host, vm, text, List.of()), System.currentTimeMillis());
+            history.add(cell, new CellEvent("cloudstack", host, vm, text, List.of()), System.currentTimeMillis());
         }
 
         @Override

@@ -1,15 +1,16 @@
 package io.quorumfence.coordinator.cloudstack;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Call;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand.Api;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand.Call;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Writes and removes the comments about VMs a few at a time, so that they do not crowd out other calls. New comments
- * go first, because stops wait for them. Only comments are queued, and each is signed when its turn has come.
+ * Writes and removes the comments in CloudStack that tell any coordinator which VMs of a dead host to restart. It sends
+ * a few at a time, so that they do not crowd out other calls. New comments go first, because stops wait for them. Only
+ * comments are queued, and each is signed when its turn has come.
  */
 final class CommentQueue {
     private static final int AT_ONCE = 4;

@@ -4,11 +4,11 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.quorumfence.cause.Causes;
-import io.quorumfence.coordinator.core.cloudstack.CloudForecast;
-import io.quorumfence.coordinator.core.cloudstack.CloudForecast.Restart;
-import io.quorumfence.coordinator.core.cloudstack.HostMapping;
-import io.quorumfence.coordinator.core.recovery.Risks;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.cloudstack.core.CloudForecast;
+import io.quorumfence.coordinator.cloudstack.core.CloudForecast.Restart;
+import io.quorumfence.coordinator.cloudstack.core.HostMapping;
+import io.quorumfence.coordinator.recovery.core.Risks;
+import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.VmId;
@@ -106,6 +106,11 @@ final class LossForecasts {
         return byHost;
     }
 
+    /** Empty while the readings fail. */
+    Map<HostId, List<Restart>> trusted() {
+        return job.error().isEmpty() ? latest : Map.of();
+    }
+
     /** By the last reading that succeeded. */
     List<String> storageFaults() {
         return storageFaults;
@@ -117,16 +122,19 @@ final class LossForecasts {
 
     /** By the last reading that succeeded. It looks only one failure ahead. */
     Risks risks(Set<VmId> down) {
-        List<VmOutlook> atRisk = new ArrayList<>();
+        if (latest.isEmpty()) {
+            return Risks.UNCHECKED;
+        }
+        List<VmStatus> atRisk = new ArrayList<>();
         latest.forEach((host, vms) -> vms.stream()
                 .filter(vm -> !vm.problem().isEmpty() && !down.contains(vm.vm()))
-                .forEach(vm -> atRisk.add(new VmOutlook(
+                .forEach(vm -> atRisk.add(new VmStatus(
                         vm.vm(),
                         vm.cloud().name(),
                         host,
-                        VmOutlook.Phase.RUNNING,
+                        VmStatus.Phase.RUNNING,
                         null,
-                        VmOutlook.AT_RISK,
+                        VmStatus.AT_RISK,
                         "CloudStack would not restart it. " + vm.problem()))));
         return atRisk.isEmpty() ? Risks.NONE : Risks.of(0, atRisk);
     }

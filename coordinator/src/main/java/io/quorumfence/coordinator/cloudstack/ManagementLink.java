@@ -2,7 +2,7 @@ package io.quorumfence.coordinator.cloudstack;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

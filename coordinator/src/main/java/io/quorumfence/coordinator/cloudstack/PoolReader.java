@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.cloudstack;
 
 import io.quorumfence.cause.Causes;
-import io.quorumfence.coordinator.core.cloudstack.CloudPool;
+import io.quorumfence.coordinator.cloudstack.core.CloudPool;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Lists the primary storages that depend on one server, and asks each server. */
+/**
+ * Lists the primary storages that depend on one server and asks each server. The forecast then knows where a start
+ * would fail, and a returned host that LINSTOR has evicted is kept out of use.
+ */
 record PoolReader(ManagementApi api) {
     static final String NFS = "nfs";
 

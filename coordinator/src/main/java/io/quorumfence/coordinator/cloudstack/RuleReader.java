@@ -1,11 +1,11 @@
 package io.quorumfence.coordinator.cloudstack;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudCapacity;
-import io.quorumfence.coordinator.core.cloudstack.CloudCapacity.Thresholds;
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
-import io.quorumfence.coordinator.core.cloudstack.CloudRules;
-import io.quorumfence.coordinator.core.cloudstack.CloudSize;
-import io.quorumfence.coordinator.core.cloudstack.VmKind;
+import io.quorumfence.coordinator.cloudstack.core.CloudCapacity;
+import io.quorumfence.coordinator.cloudstack.core.CloudCapacity.Thresholds;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand.Api;
+import io.quorumfence.coordinator.cloudstack.core.CloudRules;
+import io.quorumfence.coordinator.cloudstack.core.CloudSize;
+import io.quorumfence.coordinator.cloudstack.core.VmKind;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads CloudStack's settings and the user's permissions, and keeps each answer until {@link #forget}. */
+/**
+ * Reads CloudStack's settings and the user's permissions, which decide how a dead host's VMs are restarted and how full
+ * a cluster may get. It keeps each answer until {@link #forget}.
+ */
 final class RuleReader {
     private static final double DEFAULT_THRESHOLD = 0.85;
 

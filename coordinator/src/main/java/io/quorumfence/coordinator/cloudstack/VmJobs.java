@@ -2,7 +2,7 @@ package io.quorumfence.coordinator.cloudstack;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand.Api;
 import io.quorumfence.model.VmId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,6 +1,6 @@
 package io.quorumfence.coordinator.config;
 
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.yaml.TextFile;
 import io.quorumfence.yaml.YamlSection;
 import java.io.IOException;

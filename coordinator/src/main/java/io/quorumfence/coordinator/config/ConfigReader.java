@@ -1,18 +1,21 @@
 package io.quorumfence.coordinator.config;
 
 import io.quorumfence.cause.Causes;
-import io.quorumfence.coordinator.agents.AgentAddress;
-import io.quorumfence.coordinator.agents.AgentLimits;
-import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.config.DurationText;
+import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.cell.AgentAddress;
+import io.quorumfence.coordinator.cell.AgentLimits;
+import io.quorumfence.coordinator.cell.TlsFiles;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
+import io.quorumfence.coordinator.cell.core.GatePolicy.Throttle;
 import io.quorumfence.coordinator.config.CoordinatorConfig.Listen;
 import io.quorumfence.coordinator.config.CoordinatorConfig.Polling;
-import io.quorumfence.coordinator.config.CoordinatorConfig.Throttle;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.receiver.Receiver;
 import io.quorumfence.receiver.ReceiverSection;
 import io.quorumfence.yaml.Dialect;
+import io.quorumfence.yaml.RecoverySection;
 import io.quorumfence.yaml.TextFile;
 import io.quorumfence.yaml.YamlSection;
 import java.io.IOException;
@@ -35,12 +38,18 @@ public final class ConfigReader {
     private static final Dialect DIALECT = new Dialect(Map.of(), true);
     private static final Map<String, Boolean> SIBLINGS = new TreeMap<>(Map.of("optional", false, "required", true));
 
+    // The optional sections of the cells, filled while the cells are read.
+    private final Set<CellId> siblingsRequired = new LinkedHashSet<>();
+    private final Map<CellId, RecoverySettings> recovery = new LinkedHashMap<>();
+    private final Map<CellId, CloudStackSettings> cloudStack = new LinkedHashMap<>();
+    private final Map<CellId, List<Receiver>> receivers = new LinkedHashMap<>();
+
     private ConfigReader() {}
 
     public static CoordinatorConfig read(Path path) {
         String file = String.valueOf(path.getFileName());
         try {
-            return YamlSection.read(file, TextFile.read(path), DIALECT, ConfigReader::all);
+            return YamlSection.read(file, TextFile.read(path), DIALECT, new ConfigReader()::all);
         } catch (IllegalArgumentException e) {
             throw new ConfigFault(file + ": " + e.getMessage());
         } catch (IOException e) {
@@ -49,14 +58,10 @@ public final class ConfigReader {
         }
     }
 
-    private static CoordinatorConfig all(YamlSection top) {
-        Set<CellId> siblingsRequired = new LinkedHashSet<>();
-        Map<CellId, RecoverySettings> recovery = new LinkedHashMap<>();
-        Map<CellId, CloudStackSettings> cloudStack = new LinkedHashMap<>();
-        Map<CellId, List<Receiver>> receivers = new LinkedHashMap<>();
+    private CoordinatorConfig all(YamlSection top) {
         return new CoordinatorConfig(
                 top.in("listen", ConfigReader::listen),
-                cells(top, siblingsRequired, recovery, cloudStack, receivers),
+                cells(top),
                 siblingsRequired,
                 top.in("security", ConfigReader::tls),
                 top.in("history", ConfigReader::history),
@@ -74,12 +79,7 @@ public final class ConfigReader {
         return new Listen(section.text("address").orElse("127.0.0.1"), section.number("port", 8080, 0, 65_535));
     }
 
-    private static Map<CellId, List<AgentAddress>> cells(
-            YamlSection top,
-            Set<CellId> siblingsRequired,
-            Map<CellId, RecoverySettings> recovery,
-            Map<CellId, CloudStackSettings> cloudStack,
-            Map<CellId, List<Receiver>> receivers) {
+    private Map<CellId, List<AgentAddress>> cells(YamlSection top) {
         Map<CellId, List<AgentAddress>> cells = new LinkedHashMap<>();
         top.list("cells", section -> {
             CellId cell = section.need("cell", CellId::new);
@@ -177,11 +177,13 @@ public final class ConfigReader {
     }
 
     private static Throttle throttle(YamlSection section) {
-        Throttle standard = Throttle.standard();
+        Throttle standard = GatePolicy.standard().throttle();
+        Duration wait = Duration.ofNanos(standard.waitMaxNs());
         return new Throttle(
                 section.number("perDestination", standard.perDestination(), 0, 10_000),
                 section.number("perCell", standard.perCell(), 0, 10_000),
-                section.duration("wait", standard.waitMax(), Duration.ofSeconds(10), Duration.ofMinutes(720)));
+                section.duration("wait", wait, Duration.ofSeconds(10), Duration.ofMinutes(720))
+                        .toNanos());
     }
 
     private static Polling polling(YamlSection section, boolean recovers) {
@@ -189,12 +191,13 @@ public final class ConfigReader {
         Duration busy = section.duration("busy", Duration.ofMillis(100), Duration.ofMillis(20), Duration.ofSeconds(1));
         if (busy.compareTo(rest) > 0) {
             throw section.wrong(
-                    "busy", Spans.show(busy) + " must not be longer than polling.rest (" + Spans.show(rest) + ")");
+                    "busy",
+                    DurationText.of(busy) + " must not be longer than polling.rest (" + DurationText.of(rest) + ")");
         }
         // The planner takes a host whose status is older than 3 s for unfit.
         if (recovers && rest.compareTo(Duration.ofSeconds(2)) > 0) {
             throw section.wrong(
-                    "rest", "must be at most 2s while a cell has recovery or cloudstack, not " + Spans.show(rest));
+                    "rest", "must be at most 2s while a cell has recovery or cloudstack, not " + DurationText.of(rest));
         }
         return new Polling(rest, busy);
     }

@@ -1,10 +1,11 @@
 package io.quorumfence.coordinator.config;
 
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.access.AccessConfig;
-import io.quorumfence.coordinator.agents.AgentAddress;
-import io.quorumfence.coordinator.agents.AgentLimits;
-import io.quorumfence.coordinator.agents.TlsFiles;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.coordinator.cell.AgentAddress;
+import io.quorumfence.coordinator.cell.AgentLimits;
+import io.quorumfence.coordinator.cell.TlsFiles;
+import io.quorumfence.coordinator.cell.core.GatePolicy.Throttle;
 import io.quorumfence.model.CellId;
 import io.quorumfence.receiver.Receiver;
 import java.nio.file.Path;
@@ -43,13 +44,6 @@ public record CoordinatorConfig(
     public record Listen(String address, int port) {
         public boolean isLoopback() {
             return address.startsWith("127.") || address.equals("::1") || address.equals("localhost");
-        }
-    }
-
-    /** How many VMs may be starting at a time, 0 for any number, and how long a request waits for its turn. */
-    public record Throttle(int perDestination, int perCell, Duration waitMax) {
-        public static Throttle standard() {
-            return new Throttle(10, 40, Duration.ofMinutes(30));
         }
     }
 

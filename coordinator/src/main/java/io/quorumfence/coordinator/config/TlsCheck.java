@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.config;
 
 import io.quorumfence.coordinator.access.AccessConfig;
-import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.cell.TlsFiles;
 import io.quorumfence.wire.CellCertificate;
 import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.quorumfence.coordinator.notify;
 
 import io.quorumfence.cause.Causes;
-import io.quorumfence.coordinator.core.notify.Notifier;
+import io.quorumfence.coordinator.notify.core.Notifier;
 import io.quorumfence.coordinator.peers.Peers;
-import io.quorumfence.coordinator.view.Notice;
+import io.quorumfence.coordinator.protocol.Notice;
 import io.quorumfence.receiver.Receiver;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.notify;
 
-import io.quorumfence.coordinator.core.notify.Notifier.Result;
-import io.quorumfence.coordinator.core.notify.Notifier.Retry;
+import io.quorumfence.coordinator.notify.core.Notifier.Result;
+import io.quorumfence.coordinator.notify.core.Notifier.Retry;
 import io.quorumfence.receiver.Receiver;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,8 +1,8 @@
 package io.quorumfence.coordinator.notify;
 
-import io.quorumfence.coordinator.core.notify.Notifier.Result;
-import io.quorumfence.coordinator.core.notify.Notifier.Retry;
-import io.quorumfence.coordinator.view.Notice;
+import io.quorumfence.coordinator.notify.core.Notifier.Result;
+import io.quorumfence.coordinator.notify.core.Notifier.Retry;
+import io.quorumfence.coordinator.protocol.Notice;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.receiver.Receiver;
 import io.vertx.core.Future;

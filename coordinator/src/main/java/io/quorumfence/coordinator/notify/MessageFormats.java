@@ -1,9 +1,9 @@
 package io.quorumfence.coordinator.notify;
 
-import io.quorumfence.coordinator.view.Notice;
-import io.quorumfence.coordinator.view.Notice.Content;
-import io.quorumfence.coordinator.view.Notice.Phase;
-import io.quorumfence.coordinator.view.Notice.Topic;
+import io.quorumfence.coordinator.protocol.Notice;
+import io.quorumfence.coordinator.protocol.Notice.Content;
+import io.quorumfence.coordinator.protocol.Notice.Phase;
+import io.quorumfence.coordinator.protocol.Notice.Topic;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

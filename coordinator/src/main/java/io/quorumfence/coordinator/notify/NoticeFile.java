@@ -1,11 +1,11 @@
 package io.quorumfence.coordinator.notify;
 
 import io.quorumfence.cause.Causes;
-import io.quorumfence.coordinator.core.notify.Notifier;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.render.ApiReader;
-import io.quorumfence.coordinator.view.Notice;
-import io.quorumfence.coordinator.view.Notifications.Sender;
+import io.quorumfence.coordinator.notify.core.Notifier;
+import io.quorumfence.coordinator.protocol.Notice;
+import io.quorumfence.coordinator.protocol.Notifications.Sender;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
+import io.quorumfence.coordinator.protocol.json.ApiReader;
 import io.quorumfence.file.DurableFiles;
 import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.Future;

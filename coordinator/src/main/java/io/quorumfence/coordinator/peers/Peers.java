@@ -1,8 +1,8 @@
 package io.quorumfence.coordinator.peers;
 
 import io.quorumfence.coordinator.access.PeerTokens;
-import io.quorumfence.coordinator.agents.AgentAddress;
-import io.quorumfence.coordinator.agents.NetworkRoute;
+import io.quorumfence.coordinator.cell.AgentAddress;
+import io.quorumfence.coordinator.cell.NetworkRoute;
 import io.quorumfence.coordinator.config.CoordinatorList;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

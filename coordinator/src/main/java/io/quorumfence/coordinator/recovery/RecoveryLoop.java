@@ -2,26 +2,25 @@ package io.quorumfence.coordinator.recovery;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumfence.cause.Causes;
-import io.quorumfence.coordinator.agents.HttpAgentCalls;
+import io.quorumfence.coordinator.cell.AgentCalls;
+import io.quorumfence.coordinator.cell.core.AgentReport;
+import io.quorumfence.coordinator.cell.core.CellView;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
-import io.quorumfence.coordinator.core.AgentReport;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.GateEvent;
-import io.quorumfence.coordinator.core.StartRequest;
-import io.quorumfence.coordinator.core.recovery.CellFacts;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
-import io.quorumfence.coordinator.core.recovery.Risks;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
-import io.quorumfence.coordinator.core.recovery.intent.Request;
-import io.quorumfence.coordinator.core.status.RecordView;
-import io.quorumfence.coordinator.shell.GateListener;
-import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.gate.GateListener;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.core.GateEvent;
+import io.quorumfence.coordinator.gate.core.StartRequest;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.recovery.core.Risks;
+import io.quorumfence.coordinator.recovery.core.intent.TrackedIntent;
+import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
+import io.quorumfence.coordinator.recovery.core.plan.RecoveryCommand;
+import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
-import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
@@ -29,7 +28,7 @@ import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmIntent;
-import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.RecordMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -64,7 +63,7 @@ public final class RecoveryLoop implements GateListener {
 
     private final Vertx vertx;
     private final GateLoop gate;
-    private final HttpAgentCalls calls;
+    private final AgentCalls calls;
     private final CellId cell;
     private final Planner planner;
     private final RecoveryMetrics metrics;
@@ -73,7 +72,7 @@ public final class RecoveryLoop implements GateListener {
     /** The hosts and paths whose latest call has failed. */
     private final Set<List<?>> failing = new HashSet<>();
 
-    private List<VmOutlook> outlooks = List.of();
+    private List<VmStatus> statuses = List.of();
     private Risks risks = Risks.NONE;
     private Map<VmId, String> logged = Map.of();
     private boolean isStepDue;
@@ -81,7 +80,7 @@ public final class RecoveryLoop implements GateListener {
     private long recordVersion;
 
     private RecoveryLoop(
-            Vertx vertx, GateLoop gate, HttpAgentCalls calls, CellId cell, Planner planner, MeterRegistry meters) {
+            Vertx vertx, GateLoop gate, AgentCalls calls, CellId cell, Planner planner, MeterRegistry meters) {
         this.vertx = vertx;
         this.gate = gate;
         this.calls = calls;
@@ -92,7 +91,7 @@ public final class RecoveryLoop implements GateListener {
 
     /** Starts a loop for each cell with recovery, on the networks on which the gate's calls reach the agents. */
     public static Map<CellId, RecoveryLoop> startAll(
-            Vertx vertx, GateLoop gate, HttpAgentCalls gateCalls, CoordinatorConfig config, MeterRegistry meters) {
+            Vertx vertx, GateLoop gate, AgentCalls gateCalls, CoordinatorConfig config, MeterRegistry meters) {
         Map<CellId, RecoveryLoop> loops = new LinkedHashMap<>();
         config.recovery().forEach((cell, settings) -> {
             Planner planner = new Planner(
@@ -116,9 +115,9 @@ public final class RecoveryLoop implements GateListener {
         return planner;
     }
 
-    /** The planner's outlooks, in which a VM without a catalog entry has the name that its host listed. */
-    public List<VmOutlook> outlooks() {
-        return outlooks;
+    /** The planner's statuses, in which a VM without a catalog entry has the name that its host listed. */
+    public List<VmStatus> statuses() {
+        return statuses;
     }
 
     /** As of the latest step. */
@@ -140,17 +139,12 @@ public final class RecoveryLoop implements GateListener {
         return replace(down, run -> new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, run));
     }
 
-    /** Sends the order to the host that runs the VM. */
-    public Future<Receipt> stop(StopCalls.Stop order) {
-        return call(order.at().host(), StopCalls.STOP, order, Receipt.class);
-    }
-
     public Future<Receipt> shutDownCell(HostId agent, StopCalls.CellOrder order) {
-        return call(agent, StopCalls.CELL, order, Receipt.class);
+        return call(agent, StopCalls.CELL, order);
     }
 
     /** Begins an intent. Only a balance names the hosts that were in service for its plan. */
-    public Request ask(VmId vm, VmIntent.Wish wish, VmIntent.Author author, List<HostId> inService) {
+    public TrackedIntent ask(VmId vm, VmIntent.Wish wish, VmIntent.Author author, List<HostId> inService) {
         stepSoon();
         return planner.intents().ask(vm, wish, author, inService, gate.nowNs());
     }
@@ -160,7 +154,7 @@ public final class RecoveryLoop implements GateListener {
         RecoveryCalls.Run run = new RecoveryCalls.Run(vm, planner.catalog().lastRun(vm));
         Future<Receipt> done = noTaker();
         for (HostId host : planner.reporting()) {
-            done = done.recover(cause -> call(host, InventoryCalls.DISCARD, run, Receipt.class)
+            done = done.recover(cause -> call(host, InventoryCalls.DISCARD, run)
                     .compose(receipt -> receipt.accepted()
                             ? Future.succeededFuture(receipt)
                             : Future.failedFuture(receipt.detail())));
@@ -185,8 +179,8 @@ public final class RecoveryLoop implements GateListener {
                         .toList()
                 : planner.reporting();
         for (HostId host : hosts) {
-            receipt = receipt.recover(cause -> runKnownTo(host, run)
-                    .compose(known -> call(host, RecoveryCalls.EDIT, edit.apply(known), Receipt.class)));
+            receipt = receipt.recover(
+                    cause -> runKnownTo(host, run).compose(known -> call(host, RecoveryCalls.EDIT, edit.apply(known))));
         }
         return receipt.compose(taken -> replaced(run, EFFECT_LOOKS));
     }
@@ -205,7 +199,7 @@ public final class RecoveryLoop implements GateListener {
 
     private Future<Optional<VmEntry>> entryOn(HostId host, VmId vm, Cursor from) {
         RecoveryCalls.Poll poll = new RecoveryCalls.Poll(from, planner.alertsFor(host));
-        return call(host, RecoveryCalls.POLL, poll, RecoveryCalls.Report.class).compose(report -> {
+        return call(host, RecoveryCalls.POLL, poll).compose(report -> {
             Catalog.Changes page = report.feed().changes();
             Optional<VmEntry> found =
                     page.vms().stream().filter(entry -> entry.vm().equals(vm)).findFirst();
@@ -233,7 +227,7 @@ public final class RecoveryLoop implements GateListener {
             return noTaker();
         }
         List<Future<Receipt>> receipts = agents.stream()
-                .map(host -> call(host, RecoveryCalls.EDIT, edit, Receipt.class))
+                .map(host -> call(host, RecoveryCalls.EDIT, edit))
                 .toList();
         return Future.any(receipts).andThen(done -> {
             if (done.succeeded()) {
@@ -260,7 +254,7 @@ public final class RecoveryLoop implements GateListener {
     /** A new record may hold a proof, which should not wait for the next tick. */
     @Override
     public void polled(CellId polled, HostId host, AgentReport report) {
-        RecordView record =
+        RecordMessage record =
                 report instanceof AgentReport.Answered answer ? answer.status().record() : null;
         if (cell.equals(polled) && record != null && record.version() > recordVersion) {
             recordVersion = record.version();
@@ -269,11 +263,7 @@ public final class RecoveryLoop implements GateListener {
     }
 
     private void poll(HostId host, Cursor cursor) {
-        call(
-                        host,
-                        RecoveryCalls.POLL,
-                        new RecoveryCalls.Poll(cursor, planner.alertsFor(host)),
-                        RecoveryCalls.Report.class)
+        call(host, RecoveryCalls.POLL, new RecoveryCalls.Poll(cursor, planner.alertsFor(host)))
                 .map(report -> gate.isStopped() ? report : take(host, cursor, report))
                 .onComplete(report -> {
                     if (gate.isStopped()) {
@@ -327,7 +317,7 @@ public final class RecoveryLoop implements GateListener {
                 && gate.nowNs() >= limitDueNs.getOrDefault(host, Long.MIN_VALUE)) {
             limitDueNs.put(host, gate.nowNs() + LIMIT_REPEAT_NS);
             var limit = new RecoveryCalls.MemoryLimit(planner.settings().commitLimitMiB(totalMiB));
-            var unused = call(host, RecoveryCalls.MEMORY, limit, Receipt.class);
+            var unused = call(host, RecoveryCalls.MEMORY, limit);
         }
     }
 
@@ -367,16 +357,16 @@ public final class RecoveryLoop implements GateListener {
                     asks.stream().map(RecoveryCommand.AskGate::question).toList(),
                     0);
         }
-        List<VmOutlook> now = planner.outlooks().stream().map(this::named).toList();
-        if (!now.equals(outlooks) || planner.survives() != risks.survives()) {
-            outlooks = now;
-            risks = Risks.of(planner.survives(), outlooks);
-            metrics.update(outlooks, risks);
+        List<VmStatus> now = planner.statuses().stream().map(this::named).toList();
+        if (!now.equals(statuses) || planner.survives() != risks.survives()) {
+            statuses = now;
+            risks = Risks.of(planner.survives(), statuses);
+            metrics.update(statuses, risks);
             logChanges();
         }
     }
 
-    private VmOutlook named(VmOutlook vm) {
+    private VmStatus named(VmStatus vm) {
         return !vm.name().equals(vm.vm().toString())
                 ? vm
                 : gate.state()
@@ -389,30 +379,17 @@ public final class RecoveryLoop implements GateListener {
 
     private Future<?> carryOut(RecoveryCommand command) {
         if (command instanceof RecoveryCommand.StartVm start) {
-            return call(start.agent(), RecoveryCalls.START, start.order(), Receipt.class)
-                    .onSuccess(receipt -> {
-                        if (receipt.accepted()) {
-                            planner.accepted(start.order().permit(), gate.nowNs());
-                        }
-                    });
+            return call(start.agent(), RecoveryCalls.START, start.order()).onSuccess(receipt -> {
+                if (receipt.accepted()) {
+                    planner.accepted(start.order().permit(), gate.nowNs());
+                }
+            });
         }
         if (command instanceof RecoveryCommand.MigrateVm migrate) {
-            return call(migrate.agent(), RecoveryCalls.MIGRATE, migrate.order(), Receipt.class);
+            return call(migrate.agent(), RecoveryCalls.MIGRATE, migrate.order());
         }
-        if (command instanceof RecoveryCommand.ProceedWithShutdown proceed) {
-            return call(proceed.agent(), RecoveryCalls.PROCEED, proceed.reported(), Receipt.class);
-        }
-        if (command instanceof RecoveryCommand.StopGuest guest) {
-            return stop(guest.order());
-        }
-        if (command instanceof RecoveryCommand.ShutDownCell relayed) {
-            return shutDownCell(relayed.agent(), relayed.order());
-        }
-        if (command instanceof RecoveryCommand.Inquire ask) {
-            return call(ask.agent(), InventoryCalls.INQUIRE, ask.inquiry(), Receipt.class);
-        }
-        if (command instanceof RecoveryCommand.ShareIntents share) {
-            return call(share.agent(), IntentBook.SHARE, share.intents(), Receipt.class);
+        if (command instanceof RecoveryCommand.Accept accept) {
+            return call(accept.agent(), RecoveryCalls.DESTINATIONS, accept.destinations());
         }
         if (command instanceof RecoveryCommand.EditCatalog change) {
             return edit(change.edit());
@@ -420,8 +397,8 @@ public final class RecoveryLoop implements GateListener {
         if (command instanceof RecoveryCommand.ForgetRun down) {
             return forget(down.run());
         }
-        if (command instanceof RecoveryCommand.ResetGuest reset) {
-            return call(reset.agent(), RecoveryCalls.RESET, reset.run(), Receipt.class);
+        if (command instanceof RecoveryCommand.Tell<?> tell) {
+            return tell(tell);
         }
         if (command instanceof RecoveryCommand.DropPermit drop) {
             return gate.endPermit(cell, drop.agent(), drop.permit(), "recovery did not use it", false);
@@ -432,21 +409,23 @@ public final class RecoveryLoop implements GateListener {
         return gate.cancel(((RecoveryCommand.CancelRequest) command).id());
     }
 
-    private <T extends Record> Future<T> call(HostId host, String path, Record body, Class<T> type) {
+    private <Q extends Record> Future<Receipt> tell(RecoveryCommand.Tell<Q> command) {
+        return call(command.agent(), command.endpoint(), command.order());
+    }
+
+    private <Q extends Record, A extends Record> Future<A> call(HostId host, AgentEndpoint<Q, A> endpoint, Q body) {
         return gate.address(cell, host)
-                .map(agent -> calls.post(agent, path, body, CALL_MS))
+                .map(agent -> calls.post(agent, endpoint, body, CALL_MS))
                 .orElseGet(() -> Future.failedFuture("its agent is not configured here"))
-                .compose(answer ->
-                        vertx.executeBlocking(() -> Messages.readResponse(Messages.parse(answer), type), false))
-                .andThen(result -> logCall(host, path, result.cause()));
+                .andThen(result -> logCall(host, endpoint.path(), result.cause()));
     }
 
     private void logChanges() {
         Map<VmId, String> now = new HashMap<>();
-        for (VmOutlook vm : outlooks) {
+        for (VmStatus vm : statuses) {
             String state = vm.phase().word() + " host=" + vm.host()
                     + (vm.destination() == null ? "" : " to=" + vm.destination());
-            String shown = state + (VmOutlook.isAboutRisk(vm.code()) ? vm.code() : "");
+            String shown = state + (VmStatus.isAboutRisk(vm.code()) ? vm.code() : "");
             now.put(vm.vm(), shown);
             if (!shown.equals(logged.get(vm.vm()))) {
                 LOG.info("recovery vm={} name={} state={} {} {}", vm.vm(), vm.name(), state, vm.code(), vm.detail());

@@ -3,8 +3,8 @@ package io.quorumfence.coordinator.recovery;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.quorumfence.coordinator.core.recovery.Risks;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.recovery.core.Risks;
+import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
 import io.quorumfence.model.CellId;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Exports one cell's outlooks. Belongs to the gate's event loop. */
+/** Lets Prometheus alert on one cell's VMs that are not recovered or are at risk. Belongs to the gate's event loop. */
 final class RecoveryMetrics {
     /** Each series is made and removed on the event loop. The count has no such limit. */
     private static final int NAMED_MAX = 500;
@@ -20,16 +20,16 @@ final class RecoveryMetrics {
     private final MeterRegistry meters;
     private final CellId cell;
     private final Map<Tags, Gauge> named = new HashMap<>();
-    private List<VmOutlook> outlooks = List.of();
+    private List<VmStatus> statuses = List.of();
     private Risks risks = Risks.NONE;
 
     RecoveryMetrics(MeterRegistry meters, CellId cell) {
         this.meters = meters;
         this.cell = cell;
-        for (VmOutlook.Phase phase : VmOutlook.Phase.values()) {
+        for (VmStatus.Phase phase : VmStatus.Phase.values()) {
             Gauge.builder(
                             "quorumfence_recovery_vms",
-                            () -> outlooks.stream()
+                            () -> statuses.stream()
                                     .filter(vm -> vm.phase() == phase)
                                     .count())
                     .description("VMs by their state in recovery")
@@ -46,8 +46,8 @@ final class RecoveryMetrics {
                 .register(meters);
     }
 
-    void update(List<VmOutlook> newOutlooks, Risks newRisks) {
-        outlooks = newOutlooks;
+    void update(List<VmStatus> newStatuses, Risks newRisks) {
+        statuses = newStatuses;
         risks = newRisks;
         Set<Tags> due = risks.atRisk().stream()
                 .limit(NAMED_MAX)

@@ -10,7 +10,7 @@ import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.SecuredCoordinator;
 import io.quorumfence.coordinator.fake.TestAuthority;
-import io.quorumfence.coordinator.store.SqliteHistory;
+import io.quorumfence.coordinator.history.History;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -233,7 +233,7 @@ class AccessTest {
 
     @Test
     void onlyAnUnprotectedPortBeyondLoopbackWarns() {
-        SqliteHistory history = SqliteHistory.open(directory.resolve("warnings.db"), 1, 60_000);
+        History history = History.open(directory.resolve("warnings.db"), 1, 60_000);
         history.close();
         ApiDocument document = ApiDocument.load();
         AccessConfig plain = new AccessConfig(null, api.tokenFile, null, Map.of(), Role.READ, 1);

@@ -170,9 +170,9 @@ final class ApiTour {
         post("pending", "/v1/start-requests", json(ask, RUNS));
         rig.delete("/v1/start-requests/r4");
         post("pending", "/v1/fence-requests", json("{'host':'h1','requestId':'f3','wait':'1s'}"));
-        JsonObject life = new JsonObject(rig.get("/v1/hosts/h1").body()).getJsonObject("life");
-        JsonObject dead =
-                json("{'host':'h1','counter':1,'by':'ann','why':'unplugged'}").put("bootId", life.getString("bootId"));
+        JsonObject incarnation = new JsonObject(rig.get("/v1/hosts/h1").body()).getJsonObject("life");
+        JsonObject dead = json("{'host':'h1','counter':1,'by':'ann','why':'unplugged'}")
+                .put("bootId", incarnation.getString("bootId"));
         post("stale", "/v1/hosts/h1/confirm-dead", dead.copy().put("counter", 2));
         rig.cell.provenByTime("h1", "h2");
         await("/v1/hosts/h1", "proven-gone");

@@ -29,6 +29,11 @@ class ReleasedAnswersTest {
     /** Lists of sentences, whose number may change too. */
     private static final Set<String> SENTENCES = Set.of("problems");
 
+    /** docs/upgrading.md announces these: a cell is critical until the VMs of its failed host are back. */
+    private static final List<String> ANNOUNCED = List.of(
+            "GET /v1/hosts fenced.body.verdict was degraded and is critical",
+            "GET /v1/hosts fenced.body.cells[0].verdict was degraded and is critical");
+
     private static Object masked(String name, Object value) {
         if (value instanceof JsonObject object) {
             JsonObject masked = new JsonObject();
@@ -84,7 +89,7 @@ class ReleasedAnswersTest {
                     masked("", answers.getOrDefault(step, new JsonObject())),
                     differences);
         }
-        assertThat(differences).isEmpty();
+        assertThat(differences).containsExactlyElementsOf(ANNOUNCED);
         assertThat(answers.keySet().stream()
                         .filter(step -> pinned.stream().noneMatch(line -> line.startsWith(step + "\t")))
                         .map(step -> step + "\t" + masked("", answers.getOrDefault(step, new JsonObject()))))

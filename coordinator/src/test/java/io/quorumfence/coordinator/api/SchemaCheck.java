@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorumfence.coordinator.view.FenceVerdict;
-import io.quorumfence.coordinator.view.Outcome;
-import io.quorumfence.coordinator.view.StartAnswer;
-import io.quorumfence.coordinator.view.Word;
+import io.quorumfence.coordinator.protocol.FenceVerdict;
+import io.quorumfence.coordinator.protocol.Outcome;
+import io.quorumfence.coordinator.protocol.StartAnswer;
+import io.quorumfence.coordinator.protocol.Word;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -70,7 +70,7 @@ final class SchemaCheck {
             compareFields(path, plain, schema);
         } else if (plain.isEnum()) {
             List<String> words = Stream.of(plain.getEnumConstants())
-                    .map(word -> ((Word) word).word())
+                    .map(word -> Word.of(((Enum<?>) word).name()))
                     .toList();
             if (!words.equals(
                     schema.path("enum").valueStream().map(JsonNode::asText).toList())) {
@@ -92,7 +92,8 @@ final class SchemaCheck {
         collect(schema, properties, required);
         for (String variant : VARIANTS.getOrDefault(type, List.of())) {
             collect(contract.at("/components/schemas/" + variant), properties, new TreeSet<>());
-            properties.remove("remedy");
+            // A refusing verdict is a Problem without these optional fields: it has wouldChange, and is about no form.
+            properties.keySet().removeAll(Set.of("remedy", "field"));
         }
         components(type).forEach((name, part) -> {
             JsonNode property = properties.remove(name);

@@ -4,18 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.quorumfence.coordinator.agents.AgentCalls;
-import io.quorumfence.coordinator.agents.AgentLimits;
-import io.quorumfence.coordinator.agents.HttpAgentCalls;
+import io.quorumfence.coordinator.cell.AgentCalls;
+import io.quorumfence.coordinator.cell.AgentLimits;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
+import io.quorumfence.coordinator.cell.core.Reason;
 import io.quorumfence.coordinator.config.Configs;
-import io.quorumfence.coordinator.core.CoordinatorCensus;
-import io.quorumfence.coordinator.core.GatePolicy;
-import io.quorumfence.coordinator.core.GateState;
-import io.quorumfence.coordinator.core.Reason;
 import io.quorumfence.coordinator.fake.Rig;
-import io.quorumfence.coordinator.live.CellPictures;
-import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.store.SqliteHistory;
+import io.quorumfence.coordinator.gate.GateLoop;
+import io.quorumfence.coordinator.gate.core.GateState;
+import io.quorumfence.coordinator.history.History;
+import io.quorumfence.coordinator.status.CellPictures;
+import io.quorumfence.coordinator.status.core.CoordinatorCensus;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.net.http.HttpClient;
@@ -64,21 +63,21 @@ class StrictApiTest {
                 Arguments.of("{" + good + ",\"vm\":\"" + VM + "\"}", "Duplicate field 'vm'"),
                 Arguments.of("{\"lastHost\":\"h1\",\"destination\":\"h2\"}", "field 'vm' is missing"),
                 Arguments.of("{\"vm\":null,\"lastHost\":\"h1\",\"destination\":\"h2\"}", "field 'vm' is missing"),
-                Arguments.of("{\"vm\":\"1-2-3-4-5\",\"lastHost\":\"h1\",\"destination\":\"h2\"}", "must be a UUID"),
-                Arguments.of("{\"vm\":\"web\",\"lastHost\":\"h1\",\"destination\":\"h2\"}", "must be a UUID"),
-                Arguments.of("{\"vm\":7,\"lastHost\":\"h1\",\"destination\":\"h2\"}", "'vm' must be a text"),
-                Arguments.of("{\"vm\":\"" + VM + "\",\"lastHost\":\"h 1\",\"destination\":\"h2\"}", "a host id"),
+                Arguments.of("{\"vm\":\"1-2-3-4-5\",\"lastHost\":\"h1\",\"destination\":\"h2\"}", "no VM is named"),
+                Arguments.of("{\"vm\":\"web\",\"lastHost\":\"h1\",\"destination\":\"h2\"}", "no VM is named"),
+                Arguments.of("{\"vm\":7,\"lastHost\":\"h1\",\"destination\":\"h2\"}", "vm must be a text"),
+                Arguments.of("{\"vm\":\"" + VM + "\",\"lastHost\":\"h 1\",\"destination\":\"h2\"}", "of a host"),
                 Arguments.of("{\"vm\":\"" + VM + "\",\"lastHost\":\"h1\"}", "field 'destination' is missing"),
-                Arguments.of("{" + good + ",\"siblings\":\"h3\"}", "'siblings' must be a list"),
-                Arguments.of("{" + good + ",\"siblings\":[3]}", "'siblings' must hold host ids"),
+                Arguments.of("{" + good + ",\"siblings\":\"h3\"}", "siblings must be a list"),
+                Arguments.of("{" + good + ",\"siblings\":[3]}", "siblings must hold host ids"),
                 Arguments.of("{" + good + ",\"siblings\":[\"h1\"]}", "names the last host itself"),
                 Arguments.of("{" + good + ",\"requestId\":\"a b\"}", "field 'requestId' must be"),
                 Arguments.of(
                         "{" + good + ",\"requestId\":\"hook-run-1\"}",
                         "field 'requestId' must not begin with hook-start-, hook-run- or hook-move-"),
                 Arguments.of("{" + good + ",\"requestId\":\"" + "x".repeat(65) + "\"}", "field 'requestId' must be"),
-                Arguments.of("{" + good + ",\"priority\":-2147483648}", "'priority' must be a whole number from -1000"),
-                Arguments.of("{" + good + ",\"wait\":20}", "field 'wait' must be a text"),
+                Arguments.of("{" + good + ",\"priority\":-2147483648}", "priority must be a whole number from -1000"),
+                Arguments.of("{" + good + ",\"wait\":20}", "wait must be a text"),
                 Arguments.of("{" + good + ",\"wait\":\"61s\"}", "at most 60s"),
                 Arguments.of("{" + good + ",\"wait\":\"-1s\"}", "at most 60s"),
                 Arguments.of("{" + good + ",\"cell\":\"\"}", "field 'cell' must be a cell id"));
@@ -100,15 +99,15 @@ class StrictApiTest {
             hosts/h1/release      | []                                        | not a JSON object
             hosts/h1/release      | {"why":"w"}                               | by must be one line
             hosts/h1/release      | {"by":"b","why":" "}                      | why must be one line
-            hosts/h1/confirm-dead | {"by":"b","host":"h1","counter":"1"}      | 'counter' must be a whole number
-            hosts/h1/evacuations  | {"priorities":{"web":1001}}               | 'priorities' must be a whole number
-            hosts/h1/evacuations  | {"places":[]}                             | 'places' must be an object
-            hosts/h1/evacuations  | {"destinations":["h2"],"vms":[]}          | 'vms' must be a list of 1 to 500
-            members/h1            | {"by":"b","why":"w","wish":"add","off":1} | 'off' must be true or false
+            hosts/h1/confirm-dead | {"by":"b","host":"h1","counter":"1"}      | counter must be a whole number
+            hosts/h1/evacuations  | {"priorities":{"web":1001}}               | priorities must be a whole number
+            hosts/h1/evacuations  | {"places":[]}                             | places must be an object
+            hosts/h1/evacuations  | {"destinations":["h2"],"vms":[]}          | vms must be a list of 1 to 500
+            members/h1            | {"by":"b","why":"w","wish":"add","off":1} | off must be true or false
             vms/web/class         | {"by":"b","why":"w"}                      | 'class' is missing
             permits/1/end         | {"by":"b","idel":true}                    | 'idel' is not known
             hold                  | {"by":"b"}                                | 'for' is missing
-            start-requests/batch  | {"requests":[null]}                       | 'requests' must hold start requests
+            start-requests/batch  | {"requests":[null]}                       | requests must hold start requests
             """)
     void otherRoutesNameTheFieldToo(String path, String body, String why) {
         HttpResponse<String> answer = rig.send(rig.url(), "POST", "/v1/" + path, body, "application/json");
@@ -145,7 +144,7 @@ class StrictApiTest {
         String body = "{\"class\":\"protected\",\"by\":\"somebody\",\"why\":\"in use\"}";
         HttpResponse<String> answer = rig.send(rig.url(), "POST", path, body, "application/json");
         assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(new JsonObject(answer.body()).getString("detail")).contains("'vm' must be a UUID");
+        assertThat(new JsonObject(answer.body()).getString("detail")).contains("no VM is named");
     }
 
     @Test
@@ -180,41 +179,23 @@ class StrictApiTest {
 
     private static List<String> served() {
         GateState nothing = GateState.of(GatePolicy.standard(), Map.of(), List.of());
-        AgentCalls calls = new HttpAgentCalls(
-                rig.vertx, rig.authority.files("coordinator"), AgentLimits.standard(), System::nanoTime);
+        AgentCalls calls =
+                new AgentCalls(rig.vertx, rig.authority.files("coordinator"), AgentLimits.standard(), System::nanoTime);
         GateLoop gate = new GateLoop(rig.vertx, calls, System::nanoTime, nothing);
-        SqliteHistory history = SqliteHistory.open(directory.resolve("unused.db"), 1, 60_000);
+        History history = History.open(directory.resolve("unused.db"), 1, 60_000);
         try {
             ApiDocument document = ApiDocument.load();
-            Router router = new GateApi(
-                            rig.vertx,
-                            gate,
-                            history,
-                            () -> "",
-                            document,
-                            new CellPictures(
-                                    gate, Map.of(), cell -> new CoordinatorCensus(List.of()), cell -> List.of()))
-                    .router();
-            new PermitRedemption(gate, calls).mount(router);
-            new RecoveryApi(gate, Map.of()).mount(router);
+            CellPictures pictures =
+                    new CellPictures(gate, Map.of(), cell -> new CoordinatorCensus(List.of()), cell -> List.of());
+            Router router = new GateApi(rig.vertx, gate, history, () -> "", document, pictures).router();
+            new PermitApi(gate).mount(router);
+            new RecoveryApi(gate, Map.of(), (cell, event) -> {}).mount(router);
+            new TaskApi(gate, pictures).mount(router);
             AccessControl access = new AccessControl(Configs.OPEN, true, document, history);
-            new LiveFeed(
-                            rig.vertx,
-                            gate,
-                            history,
-                            access,
-                            new CellPictures(
-                                    gate, Map.of(), cell -> new CoordinatorCensus(List.of()), cell -> List.of()),
-                            List::of)
-                    .mount(router);
-            new StatusApi(
-                            gate,
-                            new CellPictures(
-                                    gate, Map.of(), cell -> new CoordinatorCensus(List.of()), cell -> List.of()),
-                            history)
-                    .mount(router);
-            new SharedHistoryApi(gate, history).mount(router);
-            new CloudStackApi(Map.of()).mount(router);
+            new LiveFeed(rig.vertx, gate, history, access, pictures, List::of).mount(router);
+            new StatusApi(gate, pictures, history).mount(router);
+            new HistoryApi(gate, history).mount(router);
+            new CloudStackApi(gate, Map.of()).mount(router);
             new NotificationApi(Map.of()).mount(router);
             new PageFiles().mount(router);
             return access.protect(rig.vertx, router).getRoutes().stream()
@@ -247,7 +228,8 @@ class StrictApiTest {
                     && !List.of("/", "/assets/{file}", "/v1/live").contains(path)) {
                 String real = path.replace("{id}", "r1").replace("{host}", "h1").replace("{vm}", VM);
                 if (List.of("/v1/plan", "/v1/balance", "/v1/shutdown", "/v1/vms/{vm}/policy", "/v1/intents/{id}")
-                        .contains(path)) {
+                                .contains(path)
+                        || path.equals("/v1/catalog")) {
                     assertThat(rig.get(real).body()).contains("recovery-off");
                 } else {
                     assertThat(rig.get(real).statusCode()).as(real).isEqualTo(200);

@@ -2,7 +2,7 @@ package io.quorumfence.coordinator.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.cell.TlsFiles;
 import io.quorumfence.coordinator.fake.TestAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;

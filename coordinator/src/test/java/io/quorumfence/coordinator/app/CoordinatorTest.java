@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.Waits;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.PermitBasis;
 import io.quorumfence.record.RecordChange;
@@ -111,7 +111,7 @@ class CoordinatorTest {
         assertThat(waiting.join().statusCode()).isEqualTo(201);
         assertThat(allow.getString("reason")).isEqualTo("time");
         assertThat(allow.getJsonArray("evidence").getJsonObject(0).getString("saw"))
-                .contains("PROVEN by time (VMS_GONE): silent for 15020 ms");
+                .contains("is proven, method time: silent for 15020 ms");
         assertThat(rig.get("/v1/start-requests/r1").statusCode()).isEqualTo(200);
     }
 
@@ -178,7 +178,7 @@ class CoordinatorTest {
                     .isEqualTo(first.getJsonObject("permit").getLong("id"));
             JsonObject second = json(rig.ask(there, body("r2")));
             assertThat(second.getString("code")).isEqualTo("permit-exists");
-            assertThat(second.getString("detail")).contains("for host h2 is GRANTED (request r1)");
+            assertThat(second.getString("detail")).contains("for host h2 is granted (request r1)");
             assertThat(rig.cell.record().permits()).hasSize(1);
         }
     }
@@ -227,7 +227,7 @@ class CoordinatorTest {
                 second,
                 rig.cell.record().permit(second).orElseThrow().vm(),
                 rig.cell.agent("h2").host(),
-                rig.cell.agent("h2").life()));
+                rig.cell.agent("h2").incarnation()));
         HttpResponse<String> tooLate = rig.delete("/v1/start-requests/r2");
         assertThat(tooLate.statusCode()).isEqualTo(409);
         assertThat(json(tooLate).getString("code")).isEqualTo("permit-redeemed");
@@ -237,7 +237,7 @@ class CoordinatorTest {
     void aPermitThatHasEndedIsNoAllowAnyMore() {
         long permit = json(rig.ask(body("r1"))).getJsonObject("permit").getLong("id");
         rig.cell.apply(new RecordChange.RedeemPermit(
-                permit, VM, new HostId("h2"), rig.cell.agent("h2").life()));
+                permit, VM, new HostId("h2"), rig.cell.agent("h2").incarnation()));
         Waits.until(
                 "the redemption is seen",
                 () -> json(rig.ask(body("r1")))
@@ -257,7 +257,7 @@ class CoordinatorTest {
         long permit = json(rig.ask(body("r1"))).getJsonObject("permit").getLong("id");
         rig.cell.apply(new RecordChange.EndPermit(permit, false));
         PermitBasis word =
-                new PermitBasis.HostSays(new HostId("h1"), rig.cell.agent("h1").life(), Rung.HOST_SAYS);
+                new PermitBasis.HostSays(new HostId("h1"), rig.cell.agent("h1").incarnation(), FencingMethod.HOST_SAYS);
         for (int i = 0; rig.cell.record().permit(permit).isPresent(); i++) {
             VmId other = new VmId(new UUID(7, i));
             rig.cell.apply(

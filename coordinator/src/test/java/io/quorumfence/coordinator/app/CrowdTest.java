@@ -91,7 +91,7 @@ class CrowdTest {
                 permit.getLong("id"),
                 vm,
                 new HostId(destination),
-                rig.cell.agent(destination).life()));
+                rig.cell.agent(destination).incarnation()));
         if (!(redeemed instanceof ChangeResult.Rejected)) {
             started.merge(vm.toString(), 1, Integer::sum);
             rig.cell.run(destination, vm);

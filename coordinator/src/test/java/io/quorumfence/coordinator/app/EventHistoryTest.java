@@ -31,7 +31,9 @@ class EventHistoryTest {
             rig.cell.run("h1", VmId.of(VM));
             rig.ask(ask);
             rig.send(rig.url(), "POST", "/v1/fence-requests", "{\"host\":\"h1\",\"wait\":\"30s\"}", "application/json");
-            assertThat(rig.get("/metrics").body()).contains("quorumfence_failures_survived{cell=\"lab1\"} 2.0");
+            Waits.until(
+                    "the metric shows the status",
+                    () -> rig.get("/metrics").body().contains("quorumfence_failures_survived{cell=\"lab1\"} 2.0"));
             Waits.until("h1 lists the VM", () -> rig.get("/v1/hosts/h1").body().contains("vm-1"));
             rig.cell.powerLoss("h1");
             Waits.until("h1 is suspected", () -> kinds(rig, "").contains("suspected"));

@@ -2,8 +2,8 @@ package io.quorumfence.coordinator.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.config.Configs;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.fake.FakeCell;
 import io.quorumfence.coordinator.fake.FakeChat;
 import io.quorumfence.coordinator.fake.FakeIncident;

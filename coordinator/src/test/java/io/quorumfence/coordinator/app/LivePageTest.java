@@ -2,10 +2,10 @@ package io.quorumfence.coordinator.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.TokenFile;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.fake.FakeCell;
 import io.quorumfence.coordinator.fake.FakeIncident;
 import io.quorumfence.coordinator.fake.FakeRecovery;
@@ -198,10 +198,13 @@ class LivePageTest {
 
             assertThat(rig.cell.names.keySet().stream()
                             .map(cell.recovery::setByOperators)
-                            .filter(set -> !set.equals(VmPolicy.UNSET)))
+                            .filter(set -> !set.equals(VmPolicy.UNSET))
+                            .distinct())
                     .as("only the fields that the operator has changed, and has not reset")
-                    .containsExactly(new VmPolicy(null, -5, List.of(new HostId("kvm2")), List.of("<b>", "shop"), null)
-                            .over(VmPolicy.ofPlacement(null, List.of("db"), null, "stop")));
+                    .containsExactlyInAnyOrder(
+                            new VmPolicy(null, 7, null, null, null),
+                            new VmPolicy(null, -5, List.of(new HostId("kvm2")), List.of("<b>", "shop"), null)
+                                    .over(VmPolicy.ofPlacement(null, List.of("db"), null, "stop")));
         }
     }
 

@@ -82,7 +82,7 @@ class ManyStartsTest {
         JsonObject permit = result.getJsonObject("answer").getJsonObject("permit");
         VmId vm = VmId.of(permit.getString("vm"));
         rig.cell.apply(new RecordChange.RedeemPermit(
-                permit.getLong("id"), vm, new HostId("h2"), rig.cell.agent("h2").life()));
+                permit.getLong("id"), vm, new HostId("h2"), rig.cell.agent("h2").incarnation()));
         rig.cell.run("h2", vm);
     }
 
@@ -161,7 +161,7 @@ class ManyStartsTest {
         JsonArray wrong = new JsonArray().add(one(1, 0)).add(one(2, 5_000));
         assertThat(post("/v1/start-requests/batch", new JsonObject().put("requests", wrong), 400)
                         .getString("detail"))
-                .startsWith("requests[1]: field 'priority' must be a whole number from -1000 to 1000");
+                .startsWith("requests[1]: priority must be a whole number from -1000 to 1000");
         assertThat(post("/v1/start-requests/batch", new JsonObject().put("requests", requests(501)), 400)
                         .getString("detail"))
                 .contains("1 to 500");

@@ -2,15 +2,15 @@ package io.quorumfence.coordinator.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Authenticator;
 import io.quorumfence.coordinator.access.PeerTokens;
 import io.quorumfence.coordinator.access.Role;
-import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.cell.TlsFiles;
 import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.TlsCheck;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.fake.FakeAgent;
 import io.quorumfence.coordinator.fake.FakeCell;
 import io.quorumfence.coordinator.fake.FakeRecovery;
@@ -131,7 +131,8 @@ class SharedStoryTest {
         Waits.until("a permit is open", () -> !rig.cell.record().openPermits(vm).isEmpty());
         FakeAgent host = rig.cell.agent(
                 rig.cell.record().openPermits(vm).get(0).destination().value());
-        VmEntry.Location at = new VmEntry.Location(host.host(), host.life().bootId(), 2);
+        VmEntry.Location at =
+                new VmEntry.Location(host.host(), host.incarnation().bootId(), 2);
         agents.change(vm, entry -> entry.started(at, entry.profile()));
         host.vms().add(vm);
     }

@@ -2,8 +2,8 @@ package io.quorumfence.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.cell.AgentLimits;
 import io.quorumfence.coordinator.cloudstack.RealReplies;
 import io.quorumfence.coordinator.config.CloudStackSettings;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
@@ -14,6 +14,7 @@ import io.quorumfence.coordinator.fake.Waits;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.testkit.Extended;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.nio.file.Path;
@@ -65,6 +66,34 @@ class CloudStackStoryTest {
         }
     }
 
+    @Test
+    void anAgentHearsWhichOfItsVmsWithAFailedDiskCloudStackWouldRestart(@TempDir Path directory) {
+        List<JsonObject> words = new CopyOnWriteArrayList<>();
+        server.isBeforeFailure = true;
+        try (Rig rig = new Rig(directory)) {
+            VmId unknown = new VmId(new UUID(1, 1));
+            JsonArray failed = new JsonArray();
+            for (VmId vm : List.of(RealReplies.VM, unknown)) {
+                rig.cell.run("h1", vm);
+                failed.add(JsonObject.of("vm", vm.toString()));
+            }
+            FakeAgent agent = rig.cell.agent("h1");
+            agent.statusEdit = status -> status.put(
+                    "alerts", JsonArray.of(JsonObject.of("code", "vm-disk-failed", "host", "h1", "vms", failed)));
+            agent.calls.put(RecoveryCalls.DESTINATIONS.path(), body -> {
+                words.add(body);
+                return Optional.of(new JsonObject());
+            });
+            try (Coordinator unused = start(rig)) {
+                Waits.until("the agent hears of a destination", () -> !words.isEmpty());
+            }
+
+            assertThat(words.get(0).encode())
+                    .contains(RealReplies.VM.toString())
+                    .doesNotContain(unknown.toString());
+        }
+    }
+
     private int run(Coordinator coordinator, String... words) {
         return qf.run(Map.of("QF_COORDINATOR", Rig.url(coordinator)), words);
     }
@@ -79,7 +108,7 @@ class CloudStackStoryTest {
     private Coordinator start(Rig rig) {
         for (FakeAgent agent : rig.cell.agents()) {
             agent.pages.put("/v1/hook", JsonObject.of("enforces", true));
-            agent.calls.put(RecoveryCalls.RAISE, body -> {
+            agent.calls.put(RecoveryCalls.RAISE.path(), body -> {
                 alerts.add(body.encode());
                 return Optional.of(new JsonObject());
             });

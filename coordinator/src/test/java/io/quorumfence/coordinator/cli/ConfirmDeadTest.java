@@ -82,7 +82,7 @@ class ConfirmDeadTest {
 
         assertThat(confirm("h1")).as(qf.err).isZero();
 
-        assertThat(qf.out).contains("PROVEN by operator (VMS_GONE)").contains("its plug is out");
+        assertThat(qf.out).contains("FENCED: host h1: an operator confirmed").contains("its plug is out");
         assertThat(words()).isNotEmpty().allSatisfy(word -> {
             assertThat(word.getString("by")).isEqualTo("somebody");
             assertThat(word.getString("why")).isEqualTo("its plug is out");

@@ -74,9 +74,9 @@ class CoordinatorsTest {
     void aReadGoesOnToTheNextAndTheCommandStaysThere() throws IOException {
         String working = server("c", 200, 200);
         CoordinatorClient client = client(server("a", DROP, DROP), server("b", 503, 503), working);
-        assertThat(client.get("/one").getString("by")).isEqualTo("c");
+        assertThat(client.look("/one").ok().text("by")).isEqualTo("c");
         calls.clear();
-        client.get("/two");
+        client.look("/two").ok();
         assertThat(calls).containsExactly("c GET /two");
         assertThat(notes).singleElement().asString().endsWith("asking " + working);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
-import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.cell.TlsFiles;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.SecuredCoordinator;
 import io.quorumfence.coordinator.fake.Waits;

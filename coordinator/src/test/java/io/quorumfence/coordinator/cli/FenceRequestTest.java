@@ -41,7 +41,7 @@ class FenceRequestTest {
         rig.cell.provenByTime("h1", "h2");
 
         assertThat(run("fence-request --host H1 --request-id f --wait 20s")).isZero();
-        assertThat(qf.out).contains("ALLOW (time, VMS_GONE)", "not every libvirt hook enforces");
+        assertThat(qf.out).contains("ALLOW (time, vms gone)", "not every libvirt hook enforces");
         assertThat(rig.get("/v1/fence-requests/f").body()).contains("\"round\":2", "ALLOW");
         assertThat(rig.cell.record().permits()).isEmpty();
         assertThat(run("fence-request h2 --request-id f")).isEqualTo(Exit.USAGE);
@@ -64,7 +64,7 @@ class FenceRequestTest {
 
         assertThat(run("fence-request h1 --wait 20s --vm vm-1")).isZero();
         assertThat(qf.out)
-                .contains("host-says, VM_ABSENT", "VM vm-1 is proven not to run", "hooks enforce a single start");
+                .contains("host-says, vm absent", "VM vm-1 is proven not to run", "hooks enforce a single start");
         assertThat(run("start-request --vm vm-1 --last-host H1 --destination h2 --wait 20s"))
                 .isZero();
         assertThat(run("fence-request h1 --wait 20s --vm vm-1")).isEqualTo(Exit.REFUSED);
@@ -79,7 +79,7 @@ class FenceRequestTest {
         assertThat(run("fence-request h1 --vm vm-1")).isEqualTo(Exit.USAGE);
         assertThat(qf.err).contains("ambiguous", VM.toString());
         assertThat(run("host show 127.0.0.1")).isEqualTo(Exit.USAGE);
-        assertThat(qf.err).contains("[h1, h2, h3]");
+        assertThat(qf.err).contains("h1, h2 and h3");
     }
 
     private int run(String line) {

@@ -98,7 +98,7 @@ class HoldCommandTest {
         Waits.until("shown", () -> run("status") == Exit.DEGRADED && qf.out.contains("the cell is on hold"));
         assertThat(qf.out)
                 .containsOnlyOnce("suspended")
-                .contains("The hold ends at")
+                .contains("The hold ends in")
                 .doesNotContain("survives");
         run("explain host h1");
         assertThat(qf.out).contains("A hold suspends the failover of h1 until").doesNotContain("It fences itself");

@@ -39,13 +39,20 @@ class IncidentStoryTest {
                     .containsPattern("h[23] +web1 .* running ")
                     .hasLineCount(6);
             incident.await("/metrics", "quorumfence_vms_down{cell=\"lab1\"} 2.0");
-            assertThat(incident.get("/metrics")).contains("quorumfence_hosts{cell=\"lab1\",state=\"fenced\"} 1.0");
+            assertThat(incident.get("/metrics"))
+                    .contains(
+                            "quorumfence_hosts{cell=\"lab1\",state=\"fenced\"} 1.0",
+                            "quorumfence_verdict{cell=\"lab1\"} 2.0",
+                            "quorumfence_vms_running{cell=\"lab1\"} 3.0",
+                            "quorumfence_finding{cell=\"lab1\",code=\"failover-unfinished\",severity=\"critical\"} 1.0",
+                            "quorumfence_cell_alert{cell=\"lab1\",code=\"two-writers\",severity=\"critical\"} 0.0");
         }
     }
 
     private void whileTheHostIsFenced(FakeIncident incident) {
-        assertThat(shown(incident, 1, "status")).startsWith("""
-                DEGRADED  cell lab1: h1 failed N s ago. 4 VMs restart in about N s, 1 will not be restarted.
+        assertThat(shown(incident, 2, "status")).startsWith("""
+                CRITICAL  cell lab1: h1 failed N s ago. 4 VMs restart in about N s, 1 will not be restarted.
+                  Next: Wait, and do not start its VMs by hand.
 
                 Would stay down:
                   db (was on h1): It can run only on h1: its disk, path /local/db.img, is local to h1.
@@ -58,8 +65,9 @@ class IncidentStoryTest {
     }
 
     private void afterTheFailover(FakeIncident incident) {
-        assertThat(shown(incident, 1, "status")).startsWith("""
-                DEGRADED  cell lab1: h1 failed N s ago and is fenced. 3 VMs moved, 2 are down.
+        assertThat(shown(incident, 2, "status")).startsWith("""
+                CRITICAL  cell lab1: h1 failed N s ago and is fenced. 3 VMs moved, 2 are down.
+                  Next: Bring h1 back. The VM then starts there by itself.
 
                 Down:
                   db (was on h1): It can run only on h1: its disk, path /local/db.img, is local to h1.

@@ -41,7 +41,7 @@ class PlacementPolicyTest {
             assertThat(run(cell, "vm policy dns1 --maintenance pause")).isNotZero();
             assertThat(qf.err).contains("must be migrate, restart or stop");
             assertThat(run(cell, "vm policy dns1 --prefer h9")).isNotZero();
-            assertThat(qf.err).contains("'prefer' names h9");
+            assertThat(qf.err).contains("h9 is not a host of this cell");
             run(cell, "vm policy dns1 --reset");
             assertThat(qf.out).containsIgnoringWhitespaces("together [] spread [] prefer [] maintenance migrate");
         }

@@ -2,7 +2,7 @@ package io.quorumfence.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.cell.TlsFiles;
 import io.quorumfence.coordinator.fake.FakeAgent;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.Waits;
@@ -49,6 +49,7 @@ class QfTest {
     @BeforeEach
     void freshVm() {
         vm = new VmId(UUID.randomUUID());
+        rig.cell.names.put(vm, "vm-" + vm);
         // The last test may have spoiled an answer that the coordinator still shows.
         Waits.until("healthy", () -> run("status") == 0 && !qf.out.contains("unreadable"));
     }
@@ -77,7 +78,7 @@ class QfTest {
         assertThat(start("--wait", "10s")).isZero();
         long id = rig.cell.record().openPermits(vm).get(0).id();
         FakeAgent destination = rig.cell.agent("h2");
-        rig.cell.apply(new RecordChange.RedeemPermit(id, vm, destination.host(), destination.life()));
+        rig.cell.apply(new RecordChange.RedeemPermit(id, vm, destination.host(), destination.incarnation()));
         String permit = String.valueOf(id);
         Waits.until("the coordinator has read of it", () -> run("permit", "end", permit) == Exit.REFUSED);
         assertThat(qf.err).startsWith("qf: NOT ended: permit-redeemed: ");
@@ -299,7 +300,10 @@ class QfTest {
             host | 64 | say what to do with the host: show
             host show h9 | 64 | unknown-host: no cell here has host h9
             start-request --vm x | 64 | Missing required options
-            start-request --vm x --last-host h1 --destination h2 | 64 | bad-request: field 'vm' must be a UUID, not
+            start-request --vm x --last-host h1 --destination h2 | 64 | bad-request: no VM is named 'x'
+            vm policy x --priority 99999999999 | 64 | is not a whole number, or is too large
+            status -o yaml | 64 | is none of text, json
+            hosts h1 | 64 | is one argument too many
             cancel never | 64 | unknown-request: no request has id never
             cancel a/b | 64 | is not a request id
             decisions --limit 9999 | 64 | bad-request: limit must be a whole number
@@ -312,6 +316,13 @@ class QfTest {
         assertThat(qf.err).startsWith("qf: ").contains(line);
         assertThat(qf.err.lines()).hasSize(1);
         assertThat(qf.out).isEmpty();
+        if (!args.isEmpty() && !args.contains("-o")) {
+            assertThat(run((args + " -o json").split(" +"))).isEqualTo(exit);
+            JsonObject error = new JsonObject(qf.out).getJsonObject("error");
+            assertThat(error.getString("detail")).contains(line);
+            assertThat(error.getInteger("exitCode")).isEqualTo(exit);
+            assertThat(error.getString("code")).matches("[a-z-]+");
+        }
     }
 
     @Test

@@ -1,26 +1,26 @@
 package io.quorumfence.coordinator.cli;
 
-import static io.quorumfence.coordinator.core.reboot.RebootStage.BOOTED;
-import static io.quorumfence.coordinator.core.reboot.RebootStage.DONE;
-import static io.quorumfence.coordinator.core.reboot.RebootStage.DUE;
+import static io.quorumfence.coordinator.reboot.core.RebootStage.BOOTED;
+import static io.quorumfence.coordinator.reboot.core.RebootStage.DONE;
+import static io.quorumfence.coordinator.reboot.core.RebootStage.DUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.reboot.RebootSight;
-import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.render.ApiReader;
-import io.quorumfence.coordinator.view.CellStatus;
-import io.quorumfence.coordinator.view.Failover;
-import io.quorumfence.coordinator.view.Health;
-import io.quorumfence.coordinator.view.HostCondition;
-import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.PlannedVm;
-import io.quorumfence.coordinator.view.Recovery;
-import io.quorumfence.coordinator.view.RiskSummary;
-import io.quorumfence.coordinator.view.SelfFencing;
-import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmCounts;
-import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.coordinator.protocol.CellStatus;
+import io.quorumfence.coordinator.protocol.Failover;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.protocol.HostCondition;
+import io.quorumfence.coordinator.protocol.HostState;
+import io.quorumfence.coordinator.protocol.PlannedVm;
+import io.quorumfence.coordinator.protocol.Recovery;
+import io.quorumfence.coordinator.protocol.RiskSummary;
+import io.quorumfence.coordinator.protocol.SelfFencing;
+import io.quorumfence.coordinator.protocol.VmCondition;
+import io.quorumfence.coordinator.protocol.VmCounts;
+import io.quorumfence.coordinator.protocol.VmState;
+import io.quorumfence.coordinator.protocol.json.ApiJson;
+import io.quorumfence.coordinator.protocol.json.ApiReader;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
+import io.quorumfence.coordinator.reboot.core.RebootView;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -34,15 +34,30 @@ class RebootRoundTest {
     private static final List<String> HOSTS = List.of("h1", "h2", "h3");
     private static final RebootRound ROUND = new RebootRound("r", 2, HOSTS, "a\nb", List.of("db"), List.of());
 
-    private static RebootSight cell(String... drained) {
+    private static RebootView cell(String... drained) {
         List<HostCondition> hosts = HOSTS.stream()
                 .map(host -> new HostCondition(
-                        host, HostState.UP, "", "", SelfFencing.UNAVAILABLE, false, 0, List.of(), null, false))
+                        host,
+                        HostState.UP,
+                        "",
+                        "",
+                        SelfFencing.UNAVAILABLE,
+                        false,
+                        0,
+                        List.of(),
+                        null,
+                        false,
+                        "",
+                        List.of()))
                 .toList();
         CellStatus status = new CellStatus(
                 "c",
                 Health.HEALTHY,
+                "",
+                "",
                 List.of(),
+                List.of(),
+                "",
                 List.of(),
                 VmCounts.of(List.of()),
                 List.of(),
@@ -56,7 +71,7 @@ class RebootRoundTest {
         List<Recovery.DrainedHost> drains = Stream.of(drained)
                 .map(host -> new Recovery.DrainedHost(host, "root", RebootRound.WHY, null, null))
                 .toList();
-        return new RebootSight(
+        return new RebootView(
                 status,
                 List.of(),
                 new Recovery.CellRecovery("c", "restart", true, drains, List.of(), List.of(), List.of(), List.of()));
@@ -79,14 +94,14 @@ class RebootRoundTest {
     @Test
     void thePlanEstimatesTheMigrationsOutAndBack() {
         VmCondition db = new VmCondition("1", "db", VmState.RUNNING, "h1", null, "", "", "", List.of());
-        RebootSight sight = new RebootSight(cell().status(), List.of(db), cell().recovery());
+        RebootView view = new RebootView(cell().status(), List.of(db), cell().recovery());
         Recovery.LossPlan drain = new Recovery.LossPlan(
                 "h1",
                 true,
                 List.of(new PlannedVm("1", "db", "h1", "migrating", "", "", "h2", null, null)),
                 new Recovery.Estimate(4_782_000, 512L << 30, 115_000_000, "link"),
                 null);
-        assertThat(RebootPlan.of(ROUND, List.of("h1"), sight, host -> drain).lines())
+        assertThat(RebootPlan.of(ROUND, List.of("h1"), view, host -> drain).lines())
                 .containsExactly(
                         "  h1: db to h2, in about 79 min (512.0 GiB at 109.7 MiB/s, the link's speed)",
                         "The migrations, out and back, take about 2 h 39 min in all. Busy guests take longer.");
@@ -102,7 +117,7 @@ class RebootRoundTest {
 
     @Test
     void takesLoginsFromTheCellFile() {
-        assertThat(RebootHosts.logins("hosts: [{host: H1, login: ops@one}, {host: h2}]"))
+        assertThat(HostLogins.logins("hosts: [{host: H1, login: ops@one}, {host: h2}]"))
                 .isEqualTo(Map.of("h1", "ops@one"));
     }
 
@@ -116,10 +131,10 @@ class RebootRoundTest {
                 List.of(new PlannedVm("1", "db", "h2", "blocked", "no-host", "no room", null, null, null)),
                 null,
                 null);
-        Function<RebootSight, List<String>> plan = cell -> RebootPlan.of(
+        Function<RebootView, List<String>> plan = cell -> RebootPlan.of(
                         round,
                         List.of("h1", "h2"),
-                        new RebootSight(cell.status(), List.of(db), cell.recovery()),
+                        new RebootView(cell.status(), List.of(db), cell.recovery()),
                         host -> noRoom)
                 .lines();
 

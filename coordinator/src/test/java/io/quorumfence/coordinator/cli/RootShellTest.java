@@ -60,9 +60,9 @@ class RootShellTest {
     void theCellFileAndTheListOfCoordinatorsNameTheAddresses() {
         String cell =
                 "hosts: [{host: H1, addresses: {a: 127.0.0.1, b: '::1'}}, {host: h2, login: o@b, address: 127.0.0.2}]";
-        assertThat(RebootHosts.addresses(cell, "root@h1")).containsExactly("127.0.0.1", "::1");
-        assertThat(RebootHosts.addresses(cell, "o@b")).containsExactly("127.0.0.2");
-        assertThat(RebootHosts.addresses("", "o@b")).isEmpty();
+        assertThat(HostLogins.addresses(cell, "root@h1")).containsExactly("127.0.0.1", "::1");
+        assertThat(HostLogins.addresses(cell, "o@b")).containsExactly("127.0.0.2");
+        assertThat(HostLogins.addresses("", "o@b")).isEmpty();
         String list = "https://127.0.0.1:1 # ssh root@h1 # also https://[::1]:1\nhttps://127.0.0.2:1 # ssh o@b\n";
         assertThat(CoordinatorList.machines(list, "root@h1")).containsExactly("127.0.0.1", "::1");
     }

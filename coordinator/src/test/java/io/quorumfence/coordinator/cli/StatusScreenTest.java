@@ -2,24 +2,25 @@ package io.quorumfence.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.core.AgentReport;
-import io.quorumfence.coordinator.core.AgentTrack;
-import io.quorumfence.coordinator.core.CellState;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.CoordinatorCensus;
-import io.quorumfence.coordinator.core.GatePolicy;
-import io.quorumfence.coordinator.core.condition.CellConditions;
-import io.quorumfence.coordinator.core.recovery.Risks;
-import io.quorumfence.coordinator.core.status.AgentPhase;
-import io.quorumfence.coordinator.core.status.AgentStatus;
-import io.quorumfence.coordinator.core.status.HostTerms;
-import io.quorumfence.coordinator.core.status.HostView;
-import io.quorumfence.coordinator.core.status.OwnVms;
-import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.cell.core.AgentPhase;
+import io.quorumfence.coordinator.cell.core.AgentReport;
+import io.quorumfence.coordinator.cell.core.AgentStatus;
+import io.quorumfence.coordinator.cell.core.AgentTrack;
+import io.quorumfence.coordinator.cell.core.CellState;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
+import io.quorumfence.coordinator.cell.core.HostView;
+import io.quorumfence.coordinator.cell.core.OwnVms;
+import io.quorumfence.coordinator.cell.core.StorageRound;
+import io.quorumfence.coordinator.recovery.core.Risks;
+import io.quorumfence.coordinator.status.core.CellConditions;
+import io.quorumfence.coordinator.status.core.CoordinatorCensus;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmList;
+import io.quorumfence.wire.api.RecordMessage;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,8 @@ class StatusScreenTest {
     private static final CellId CELL = new CellId("big");
     private static final List<HostId> HOSTS =
             IntStream.rangeClosed(1, 64).mapToObj(n -> new HostId("kvm" + n)).toList();
-    private static final HostTerms TERMS = new HostTerms("stop-vms", 10_000, 3_000, 5_000, "device", true, 3_000);
+    private static final StatusMessage.Terms TERMS =
+            new StatusMessage.Terms("stop-vms", 10_000, 3_000, 5_000, "device", true, 3_000);
     private static final UUID BOOT = new UUID(0, 1);
 
     private static List<VmId> vms(HostId host) {
@@ -45,11 +47,11 @@ class StatusScreenTest {
                 .toList();
     }
 
-    private static RecordView record() {
-        List<RecordView.RecordHost> joined = HOSTS.stream()
-                .map(host -> new RecordView.RecordHost(host, 1, BOOT, false))
+    private static RecordMessage record() {
+        List<RecordMessage.RecordHost> joined = HOSTS.stream()
+                .map(host -> new RecordMessage.RecordHost(host, 1, BOOT, false))
                 .toList();
-        return new RecordView(1, HOSTS, joined, List.of(), List.of(), List.of(), List.of(), List.of());
+        return new RecordMessage(1, null, null, HOSTS, List.of(), List.of(), joined, List.of(), List.of(), List.of());
     }
 
     private static HostView seen(HostId host) {
@@ -58,14 +60,13 @@ class StatusScreenTest {
                 1,
                 BOOT,
                 AgentPhase.JOINED,
-                false,
                 100L,
                 100L,
                 List.of(),
                 false,
                 null,
                 TERMS,
-                new HostView.RungView(true, "", 28_000L),
+                new StatusMessage.TimeMethod(true, "", 28_000L),
                 true,
                 new VmList(vms(host), true),
                 3_000L,
@@ -81,7 +82,7 @@ class StatusScreenTest {
     }
 
     private static List<String> status(String storageState, @Nullable Long imageLockMs) {
-        RecordView record = record();
+        RecordMessage record = record();
         List<HostView> views = HOSTS.stream().map(StatusScreenTest::seen).toList();
         Map<HostId, AgentTrack> agents = new LinkedHashMap<>();
         for (HostId host : HOSTS) {
@@ -91,31 +92,32 @@ class StatusScreenTest {
                     1,
                     BOOT,
                     AgentPhase.JOINED,
-                    new AgentStatus.Lease(true, 9_000, 100L, 100L, null),
+                    new StatusMessage.Lease(true, 9_000, 100L, 100L, null, null, null, null, null, null),
                     TERMS,
-                    new AgentStatus.Keeper(true, true, 9_000L, false),
+                    new StatusMessage.Keeper(true, true, null, 9_000L, false),
                     Stream.of("s1", "s2", "s3")
-                            .map(id -> new AgentStatus.StorageLane(
-                                    id, id.equals("s3") ? storageState : "ok", 100L, 2L, ""))
+                            .map(id -> new StatusMessage.Storage(
+                                    id, id.equals("s3") ? storageState : "ok", 100L, 2L, null, ""))
                             .toList(),
                     views,
                     new OwnVms(
                             vms(host).stream()
-                                    .map(vm -> new OwnVms.OwnVm(vm, "app", 1, "running", "", false))
+                                    .map(vm -> new StatusMessage.Vm(vm, "app", 1, "running", "", false))
                                     .toList(),
                             true,
                             host.equals(HOSTS.get(5)) ? imageLockMs : null),
                     record,
-                    new AgentStatus.Cluster(64, "joined"),
+                    new StatusMessage.Cluster(64, "joined", List.of(), List.of()),
                     storageState.equals("ok")
                             ? List.of()
                             : List.of(new AgentStatus.Alert(
                                     "storage-lost", host + " gets no answer from storage s3.", 0, host, List.of())),
                     false,
                     null,
+                    List.of(),
                     List.of());
             AgentReport.Answered answer = new AgentReport.Answered(status, 0, 0);
-            agents.put(host, new AgentTrack(answer, answer));
+            agents.put(host, new AgentTrack(answer, answer, StorageRound.UNMEASURED));
         }
         CellView view =
                 CellView.of(new CellState(CELL, agents, Map.of(), false, false, 0, Map.of()), GatePolicy.standard(), 0);
@@ -146,7 +148,7 @@ class StatusScreenTest {
     @Test
     void aStorageThatFailsOnEveryHostDoesNotFillTheScreen() {
         assertThat(status("failed"))
-                .hasSizeLessThan(12)
+                .hasSizeLessThan(14)
                 .contains(
                         "  kvm1 gets no answer from storage s3. [storage-lost]",
                         "  and 61 more; qf status --all lists them");

@@ -2,11 +2,11 @@ package io.quorumfence.coordinator.cloudstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand.ReadSnapshot;
-import io.quorumfence.coordinator.core.cloudstack.CloudSize;
-import io.quorumfence.coordinator.core.cloudstack.CloudSnapshot;
-import io.quorumfence.coordinator.core.cloudstack.CloudVm;
-import io.quorumfence.coordinator.core.cloudstack.VmKind;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand.ReadSnapshot;
+import io.quorumfence.coordinator.cloudstack.core.CloudSize;
+import io.quorumfence.coordinator.cloudstack.core.CloudSnapshot;
+import io.quorumfence.coordinator.cloudstack.core.CloudVm;
+import io.quorumfence.coordinator.cloudstack.core.VmKind;
 import io.quorumfence.model.VmId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;

@@ -2,13 +2,13 @@ package io.quorumfence.coordinator.cloudstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Call;
-import io.quorumfence.coordinator.core.cloudstack.CloudEvent;
-import io.quorumfence.coordinator.core.cloudstack.CloudHost;
-import io.quorumfence.coordinator.core.cloudstack.CloudHost.Guests;
-import io.quorumfence.coordinator.core.cloudstack.CloudHost.Mark;
-import io.quorumfence.coordinator.core.cloudstack.CloudVm;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand.Api;
+import io.quorumfence.coordinator.cloudstack.core.CloudCommand.Call;
+import io.quorumfence.coordinator.cloudstack.core.CloudEvent;
+import io.quorumfence.coordinator.cloudstack.core.CloudHost;
+import io.quorumfence.coordinator.cloudstack.core.CloudHost.Guests;
+import io.quorumfence.coordinator.cloudstack.core.CloudHost.Mark;
+import io.quorumfence.coordinator.cloudstack.core.CloudVm;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.UUID;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -23,8 +24,14 @@ public final class RealReplies implements ManagementLink {
 
     public volatile String hosts = "listHosts-degraded";
 
+    /** Whether the VM still runs on h1, and each host has the capacity that a real 4.22.1.0 listed. */
+    public volatile boolean isBeforeFailure;
+
     @Override
     public Future<JsonObject> send(String command, Map<String, String> query) {
+        if (isBeforeFailure && List.of("listHosts", "listVirtualMachines").contains(command)) {
+            return Future.succeededFuture(beforeFailure(command, query));
+        }
         return Future.succeededFuture(
                 switch (command) {
                     case "listHosts" -> recorded(hosts);
@@ -51,6 +58,22 @@ public final class RealReplies implements ManagementLink {
     @Override
     public Future<?> pause(long ms) {
         return Future.succeededFuture();
+    }
+
+    private static JsonObject beforeFailure(String command, Map<String, String> query) {
+        JsonObject newer =
+                recordedAt("4.22.1.0/" + command).getJsonObject(command.toLowerCase(Locale.ROOT) + "response");
+        if (command.equals("listHosts")) {
+            JsonObject host = ManagementApi.items(newer, "host").get(0);
+            return made(JsonObject.of(
+                    "host",
+                    Stream.of("h1", "h2", "h3")
+                            .map(name -> host.copy().put("id", name).put("name", name))
+                            .toList()));
+        }
+        JsonObject vm = ManagementApi.items(newer, "virtualmachine").get(0);
+        vm.put("id", VM.toString()).put("hostid", "h1");
+        return made(JsonObject.of("virtualmachine", "h1".equals(query.get("hostid")) ? List.of(vm) : List.of()));
     }
 
     private JsonObject events(String type) {

@@ -3,9 +3,9 @@ package io.quorumfence.coordinator.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorumfence.coordinator.agents.AgentLimits;
-import io.quorumfence.coordinator.agents.TlsFiles;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.cell.AgentLimits;
+import io.quorumfence.coordinator.cell.TlsFiles;
 import io.quorumfence.coordinator.fake.TestAuthority;
 import io.quorumfence.model.CellId;
 import java.io.IOException;

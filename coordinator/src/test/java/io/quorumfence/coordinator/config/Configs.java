@@ -1,8 +1,8 @@
 package io.quorumfence.coordinator.config;
 
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.CellId;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 package io.quorumfence.coordinator.fake;
 
-import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.cell.TlsFiles;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
@@ -91,7 +91,7 @@ public final class FakeAgent implements AutoCloseable {
         return vms;
     }
 
-    public Incarnation life() {
+    public Incarnation incarnation() {
         String boot = host.value() + (incarnation == 1 ? "" : "/" + incarnation);
         return new Incarnation(incarnation, UUID.nameUUIDFromBytes(boot.getBytes(StandardCharsets.UTF_8)));
     }

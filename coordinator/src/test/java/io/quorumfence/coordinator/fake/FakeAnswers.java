@@ -1,11 +1,11 @@
 package io.quorumfence.coordinator.fake;
 
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.ChangeResult;
 import io.quorumfence.record.PermitBasis;
@@ -70,7 +70,7 @@ final class FakeAnswers {
             decide(
                     cell,
                     request,
-                    new RecordChange.RedeemPermit(id, VmId.of(body.getString("vm")), agent.host(), agent.life()),
+                    new RecordChange.RedeemPermit(id, VmId.of(body.getString("vm")), agent.host(), agent.incarnation()),
                     id);
         } else if (path.matches("/v1/permits/[0-9]+/end")) {
             end(cell, request, Long.parseLong(part(path)), Boolean.TRUE.equals(body.getBoolean("idle")));
@@ -98,8 +98,8 @@ final class FakeAnswers {
         return new JsonObject()
                 .put("vm", vm.toString())
                 .put("host", agent.host().value())
-                .put("counter", agent.life().counter())
-                .put("bootId", agent.life().bootId().toString())
+                .put("counter", agent.incarnation().counter())
+                .put("bootId", agent.incarnation().bootId().toString())
                 .put("answer", answer)
                 .put("reason", "the fake says so")
                 .put("barrier", answer.equals("absent"));
@@ -133,7 +133,7 @@ final class FakeAnswers {
         return new PermitBasis.HostSays(
                 new HostId(json.getString("host")),
                 new Incarnation(json.getLong("counter"), UUID.fromString(json.getString("bootId"))),
-                Rung.ofCode(json.getString("rung")));
+                FencingMethod.ofCode(json.getString("rung")));
     }
 
     private static void end(FakeCell cell, HttpServerRequest request, long id, boolean idle) {

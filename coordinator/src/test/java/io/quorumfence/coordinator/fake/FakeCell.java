@@ -1,13 +1,13 @@
 package io.quorumfence.coordinator.fake;
 
-import io.quorumfence.coordinator.agents.AgentAddress;
+import io.quorumfence.coordinator.cell.AgentAddress;
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
@@ -45,7 +45,7 @@ public final class FakeCell implements AutoCloseable {
         for (HostId host : hosts) {
             FakeAgent agent = new FakeAgent(vertx, cell, host, authority.files(host.value()));
             cell.agents.put(host, agent);
-            cell.apply(new RecordChange.Join(host, agent.life()));
+            cell.apply(new RecordChange.Join(host, agent.incarnation()));
             agent.listen();
         }
         return cell;
@@ -86,29 +86,29 @@ public final class FakeCell implements AutoCloseable {
     public void boot(String host) {
         FakeAgent agent = agent(host);
         agent.vms().clear();
-        agent.incarnation = agent.life().counter() + 1;
-        apply(new RecordChange.Join(agent.host(), agent.life()));
+        agent.incarnation = agent.incarnation().counter() + 1;
+        apply(new RecordChange.Join(agent.host(), agent.incarnation()));
         agent.listen();
     }
 
     /** A sibling has claimed the host and proven its end by time. */
     public void provenByTime(String host, String claimer) {
-        proven(host, claimer, new Proof(Rung.TIME, ProofLevel.VMS_GONE, "silent for 15020 ms"));
+        proven(host, claimer, new Proof(FencingMethod.TIME, ProofLevel.VMS_GONE, "silent for 15020 ms"));
     }
 
     /** A sibling has claimed the host and made an operator's word its proof. */
     public void provenByOperator(String host, String claimer, String by, String why) {
-        proven(host, claimer, new Proof(Rung.OPERATOR, ProofLevel.VMS_GONE, by + ": " + why));
+        proven(host, claimer, new Proof(FencingMethod.OPERATOR, ProofLevel.VMS_GONE, by + ": " + why));
     }
 
     private synchronized void proven(String host, String claimer, Proof proof) {
         HostEntry suspect = record().host(new HostId(host)).orElseThrow();
-        Incarnation claimerLife = agent(claimer).life();
+        Incarnation claimerIncarnation = agent(claimer).incarnation();
         apply(new RecordChange.OpenClaim(
-                suspect.host(), suspect.incarnation(), new HostId(claimer), claimerLife, Set.of(), 9));
+                suspect.host(), suspect.incarnation(), new HostId(claimer), claimerIncarnation, Set.of(), 9));
         record().claims()
                 .forEach(claim -> apply(new RecordChange.Prove(
-                        claim.token(), new HostId(claimer), claimerLife, record().epoch(), proof)));
+                        claim.token(), new HostId(claimer), claimerIncarnation, record().epoch(), proof)));
     }
 
     public void run(String host, VmId vm) {

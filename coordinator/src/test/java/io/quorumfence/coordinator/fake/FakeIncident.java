@@ -66,7 +66,8 @@ public final class FakeIncident implements AutoCloseable {
         for (String name : List.of("web1", "web2", "web3")) {
             FakeAgent host = rig.cell.agent(
                     rig.cell.record().openPermits(vm(name)).get(0).destination().value());
-            VmEntry.Location at = new VmEntry.Location(host.host(), host.life().bootId(), 2);
+            VmEntry.Location at =
+                    new VmEntry.Location(host.host(), host.incarnation().bootId(), 2);
             recovery.change(
                     vm(name), entry -> entry.started(at, entry.profile()).described(entry.profile(), entry.machine()));
             host.vms().add(vm(name));

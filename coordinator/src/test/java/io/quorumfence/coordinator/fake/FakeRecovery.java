@@ -2,9 +2,10 @@ package io.quorumfence.coordinator.fake;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.app.Coordinator;
 import io.quorumfence.coordinator.config.Configs;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
@@ -60,23 +61,36 @@ public final class FakeRecovery implements AutoCloseable {
     private final Coordinator coordinator;
 
     public FakeRecovery(Rig rig, String... olderHosts) {
+        this(rig, Configs.OPEN, olderHosts);
+    }
+
+    public FakeRecovery(Rig rig, AccessConfig access, String... olderHosts) {
         this.rig = rig;
         older.addAll(List.of(olderHosts));
         for (FakeAgent agent : rig.cell.agents()) {
             agent.calls.put(
-                    RecoveryCalls.POLL,
+                    RecoveryCalls.POLL.path(),
                     body -> withoutCatalog.contains(agent.host().value())
                             ? Optional.empty()
                             : Optional.of(report(agent.host())));
-            agent.calls.put(RecoveryCalls.MIGRATE, this::migrate);
-            agent.calls.put(IntentBook.SHARE, this::share);
-            agent.calls.put(RecoveryCalls.EDIT, body -> edit(agent.host().value(), body));
+            agent.calls.put(RecoveryCalls.MIGRATE.path(), this::migrate);
+            agent.calls.put(IntentBook.SHARE.path(), this::share);
+            agent.calls.put(RecoveryCalls.EDIT.path(), body -> edit(agent.host().value(), body));
         }
         coordinator = Coordinator.start(
                 Configs.recovering(
-                        rig.config("recovery.db"),
+                        Configs.with(rig.config("recovery.db"), access),
                         Map.of(FakeCell.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART))),
                 Optional.empty());
+        // It can have a catalog before the cell record, and would then refuse a test's first change.
+        Waits.until("an agent has sent its status", () -> answeringAgents() > 0);
+    }
+
+    private int answeringAgents() {
+        return new JsonObject(rig.send(url(), "GET", "/health", "", "").body())
+                .getJsonArray("cells")
+                .getJsonObject(0)
+                .getInteger("answering");
     }
 
     public String url() {
@@ -89,7 +103,7 @@ public final class FakeRecovery implements AutoCloseable {
         VmProfile profile = VmProfile.plain(name, 1_024);
         VmEntry entry = VmEntry.first(
                         new VmId(new UUID(1, catalog.sequence())),
-                        new VmEntry.Location(agent.host(), agent.life().bootId(), 1),
+                        new VmEntry.Location(agent.host(), agent.incarnation().bootId(), 1),
                         profile)
                 .described(profile, new Machine(agent.host(), "", parts, false, false, null, false, List.of()));
         catalog.merge(change.apply(entry));
@@ -117,7 +131,7 @@ public final class FakeRecovery implements AutoCloseable {
         rig.cell
                 .agent(host.value())
                 .calls
-                .put(RecoveryCalls.POLL, body -> isSent.getAndSet(true) ? Optional.empty() : Optional.of(last));
+                .put(RecoveryCalls.POLL.path(), body -> isSent.getAndSet(true) ? Optional.empty() : Optional.of(last));
         Waits.until("the coordinator has the run", isSent::get);
     }
 
@@ -168,7 +182,7 @@ public final class FakeRecovery implements AutoCloseable {
                         one.vm(), new HostId("h2"), RecoveryCalls.Transport.SSH, "", false, null))
                 .toList();
         MigrationReport migration =
-                new MigrationReport(transfers, List.of(new MigrationReport.Link("a", 1_000L, null)), List.of());
+                new MigrationReport(transfers, List.of(new MigrationReport.Link("a", 1_000L, null)), List.of(), null);
         Catalog.Changes changes =
                 older.contains(host.value()) ? new Catalog.Changes(List.of(), List.of(), List.of()) : catalog.since(0);
         return json(new RecoveryCalls.Report(
@@ -229,8 +243,8 @@ public final class FakeRecovery implements AutoCloseable {
         VmEntry entry = entry(vm);
         FakeAgent to = rig.cell.agent(destination);
         VmOrigin origin = catalog.origin(entry).moved(entry, to.host(), cause, entry.run());
-        VmEntry moved =
-                entry.started(new VmEntry.Location(to.host(), to.life().bootId(), entry.run() + 1), entry.profile());
+        VmEntry moved = entry.started(
+                new VmEntry.Location(to.host(), to.incarnation().bootId(), entry.run() + 1), entry.profile());
         catalog.merge(new Catalog.Changes(List.of(moved), List.of(), List.of(), null, null, List.of(origin)));
     }
 

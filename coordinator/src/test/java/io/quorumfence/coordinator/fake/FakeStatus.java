@@ -20,8 +20,8 @@ final class FakeStatus {
                 .put("v", 1)
                 .put("cell", FakeCell.CELL.value())
                 .put("host", agent.host().value())
-                .put("counter", agent.life().counter())
-                .put("bootId", agent.life().bootId().toString())
+                .put("counter", agent.incarnation().counter())
+                .put("bootId", agent.incarnation().bootId().toString())
                 .put("phase", agent.phase)
                 .put("nowNs", System.nanoTime())
                 .put(
@@ -77,8 +77,8 @@ final class FakeStatus {
     private static JsonObject view(FakeAgent observer, FakeAgent other) {
         JsonObject json = new JsonObject()
                 .put("host", other.host().value())
-                .put("counter", other.life().counter())
-                .put("bootId", other.life().bootId().toString())
+                .put("counter", other.incarnation().counter())
+                .put("bootId", other.incarnation().bootId().toString())
                 .put("self", observer == other);
         if (observer == other) {
             return json;

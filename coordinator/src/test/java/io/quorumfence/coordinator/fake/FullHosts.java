@@ -41,7 +41,7 @@ public final class FullHosts implements AutoCloseable {
                 .sorted(Comparator.comparing(FakeAgent::host))
                 .toList();
         for (FakeAgent agent : agents) {
-            agent.calls.put(RecoveryCalls.POLL, poll -> Optional.of(report(agent, poll)));
+            agent.calls.put(RecoveryCalls.POLL.path(), poll -> Optional.of(report(agent, poll)));
             agent.statusEdit = status -> status.put(
                     "vms",
                     vmsOf(agent)

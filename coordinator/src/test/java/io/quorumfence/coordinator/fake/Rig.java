@@ -1,8 +1,9 @@
 package io.quorumfence.coordinator.fake;
 
-import io.quorumfence.coordinator.agents.AgentAddress;
-import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.cell.AgentAddress;
+import io.quorumfence.coordinator.cell.AgentLimits;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.CoordinatorConfig.Listen;
@@ -59,7 +60,7 @@ public final class Rig implements AutoCloseable {
                 authority.files("coordinator"),
                 directory.resolve(history),
                 Duration.ofMinutes(2),
-                CoordinatorConfig.Throttle.standard(),
+                GatePolicy.standard().throttle(),
                 new Polling(Duration.ofMillis(500), Duration.ofMillis(30)),
                 new AgentLimits(10_000, 10_000, 10_000, 16),
                 Configs.OPEN,

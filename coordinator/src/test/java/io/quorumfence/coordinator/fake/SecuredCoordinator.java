@@ -1,12 +1,12 @@
 package io.quorumfence.coordinator.fake;
 
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.TokenFile;
-import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.cell.TlsFiles;
 import io.quorumfence.coordinator.config.Configs;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.CellId;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;

@@ -1,6 +1,6 @@
 package io.quorumfence.coordinator.fake;
 
-import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.cell.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;

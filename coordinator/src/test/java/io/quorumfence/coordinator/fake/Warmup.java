@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.fake;
 
-import io.quorumfence.coordinator.agents.AgentLimits;
-import io.quorumfence.coordinator.agents.HttpAgentCalls;
+import io.quorumfence.coordinator.cell.AgentCalls;
+import io.quorumfence.coordinator.cell.AgentLimits;
 import io.quorumfence.model.VmId;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ public final class Warmup {
         try {
             TestAuthority authority = new TestAuthority(directory);
             try (FakeCell cell = FakeCell.start(vertx, authority, "h1")) {
-                HttpAgentCalls calls = new HttpAgentCalls(
+                AgentCalls calls = new AgentCalls(
                         vertx,
                         authority.files("coordinator"),
                         new AgentLimits(10_000, 10_000, 10_000, 4),

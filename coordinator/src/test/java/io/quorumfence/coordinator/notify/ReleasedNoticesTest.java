@@ -2,8 +2,8 @@ package io.quorumfence.coordinator.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.core.notify.Notifier;
 import io.quorumfence.coordinator.fake.Waits;
+import io.quorumfence.coordinator.notify.core.Notifier;
 import io.quorumfence.testkit.Released;
 import io.vertx.core.Vertx;
 import java.io.IOException;

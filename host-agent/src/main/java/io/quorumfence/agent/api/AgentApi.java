@@ -1,8 +1,11 @@
 package io.quorumfence.agent.api;
 
-import io.quorumfence.agent.shell.ReplyRouter;
+import io.quorumfence.agent.fencing.ReplyRouter;
+import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.net.UploadLimit;
 import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.PeerMessages;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -28,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The agent's HTTP over mutual TLS, one server for each of the host's addresses. Every question becomes an observation;
- * it is answered when the core replies, or at its deadline. Decides nothing.
+ * The agent's HTTP over mutual TLS, one server for each of the host's addresses. A question for the fencing core
+ * becomes an observation, and is answered when the core replies or at its deadline. The read-only pages and the
+ * {@link ApiCall} routes of other features do not pass through the core. Decides nothing.
  *
  * <p>A port that is taken is tried again every {@value #BIND_RETRY_MS} ms, and the agent goes on meanwhile. That is
  * enough to follow a half-dead predecessor: no storage is open in its process, so nothing in the kernel can keep it
@@ -105,7 +109,7 @@ public final class AgentApi implements Deployable {
         }
         vertx.executeBlocking(() -> requireFree(address), false)
                 .compose(free -> vertx.createHttpServer(options())
-                        .requestHandler(router)
+                        .requestHandler(new UploadLimit(Routes.BODY_MAX + PeerMessages.RECORD_MAX, router))
                         // A caller that TLS turns away is the caller's matter; a port scan must not fill the log.
                         .exceptionHandler(e -> LOG.debug("a connection to {} ended: {}", address, e.getMessage()))
                         .listen(settings.port(), address))

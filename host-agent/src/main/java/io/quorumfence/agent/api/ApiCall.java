@@ -1,6 +1,8 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.agent.peer.Caller;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
@@ -13,19 +15,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * A POST route that is answered outside the decision core.
+ * A POST route that a feature answers itself, because the fencing core has no part in the answer. Examples are the
+ * calls of recovery, and a peer's question whether this host can use a VM's disks.
  *
- * @param membersOnly whether coordinators are refused
  * @param executor reads the request, runs the handler and writes the answer, off the event loop
  */
 public record ApiCall<T extends Record>(
-        String path,
-        boolean membersOnly,
-        Class<T> type,
-        Executor executor,
-        Function<T, CompletableFuture<Record>> handler) {
+        AgentEndpoint<T, ?> endpoint, Executor executor, Function<T, CompletableFuture<Record>> handler) {
     Caller.Right right() {
-        return membersOnly ? Caller.Right.PEER : Caller.Right.GATE;
+        return endpoint.membersOnly() ? Caller.Right.PEER : Caller.Right.GATE;
     }
 
     void serve(RoutingContext request) {
@@ -39,13 +37,14 @@ public record ApiCall<T extends Record>(
                         .end(body))
                 .onFailure(failure -> {
                     if (failure.getCause() instanceof InvalidMessage invalid) {
-                        Replies.send(
+                        HttpAnswers.send(
                                 request,
                                 Problem.badRequest(String.valueOf(invalid.getMessage()))
                                         .answer());
                     } else if (failure.getCause() instanceof IOException cause) {
                         // The handler has said why it failed, and the caller shows that in the status.
-                        Replies.send(request, Problem.internal(Causes.of(cause)).answer());
+                        HttpAnswers.send(
+                                request, Problem.internal(Causes.of(cause)).answer());
                     } else {
                         request.fail(failure);
                     }
@@ -54,7 +53,7 @@ public record ApiCall<T extends Record>(
 
     private CompletableFuture<Record> answer(byte[] body) {
         try {
-            return handler.apply(Messages.readRequest(Messages.parse(body), type));
+            return handler.apply(Messages.readRequest(Messages.parse(body), endpoint.request()));
         } catch (InvalidMessage e) {
             return CompletableFuture.failedFuture(e);
         }

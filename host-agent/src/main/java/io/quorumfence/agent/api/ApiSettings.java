@@ -1,5 +1,6 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.model.HostId;
 import java.time.Duration;
 import java.util.List;

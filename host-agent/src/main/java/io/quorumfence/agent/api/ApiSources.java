@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What the read-only pages show. Health is asked for on the event loop and must lie ready; the others are made on a
- * worker, for a large cell's take their time.
+ * What the API serves without the fencing core: the read-only pages and other features' calls. Health is read on the
+ * event loop and must be ready; the other pages are built on a worker, because they take long in a large cell.
  *
  * @param health for {@code /health}
  * @param status for {@code /v1/status}

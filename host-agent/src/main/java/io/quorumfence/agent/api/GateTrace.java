@@ -1,8 +1,11 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.wire.api.AgentRequests;
 import io.vertx.core.json.JsonObject;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,17 +13,19 @@ import org.slf4j.event.Level;
 
 /**
  * One line for each call of the gate, with the coordinator's own prefix: {@code request=ID} finds a decision in the
- * logs
- * of both sides.
+ * logs of both sides.
  */
 final class GateTrace {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
 
+    private static final Map<AgentEndpoint<?, ?>, String> PERMIT_CALLS =
+            Map.of(AgentRequests.GRANT, "grant", AgentRequests.REDEEM, "redeem", AgentRequests.END, "end");
+
     private GateTrace() {}
 
-    /** @param vm of the path, where it stands there */
-    static void log(HostId self, GateRoute route, Optional<String> vm, JsonObject asked, Answer answer) {
-        line(self, route, vm, asked, answer)
+    /** @param vm of the path, which counts only for an absence */
+    static void log(HostId self, AgentEndpoint<?, ?> call, String vm, JsonObject asked, Answer answer) {
+        line(self, call, vm, asked, answer)
                 .ifPresent(line -> LOG.atLevel(level(line)).log("{}", line));
     }
 
@@ -29,28 +34,27 @@ final class GateTrace {
         return line.contains(" request=" + RecoveryCalls.REQUEST_PREFIX) ? Level.DEBUG : Level.INFO;
     }
 
-    static Optional<String> line(HostId self, GateRoute route, Optional<String> vm, JsonObject asked, Answer answer) {
-        return switch (route) {
-            case ABSENCE ->
-                Optional.of(of(
-                        vm.orElse("-"),
-                        self.value(),
-                        self,
-                        "absence " + text(answer.body(), "answer", text(answer.body(), "code", "-")),
-                        text(asked, "requestId", "-"),
-                        text(answer.body(), "reason", text(answer.body(), "detail", ""))));
-            case GRANT, REDEEM, END -> Optional.of(permit(self, route, asked, answer));
-            case REACTION, HOLD, RELEASE, CONFIRM_DEAD, FENCE, DEVICE_TRUST, VM_CLASS, SIBLINGS, MEMBER ->
-                Optional.empty();
-        };
+    static Optional<String> line(HostId self, AgentEndpoint<?, ?> call, String vm, JsonObject asked, Answer answer) {
+        if (call.equals(AgentRequests.ABSENCE)) {
+            JsonObject said = answer.body();
+            String what = "absence " + text(said, "answer", text(said, "code", "-"));
+            return Optional.of(of(
+                    vm,
+                    self.value(),
+                    self,
+                    what,
+                    text(asked, "requestId", "-"),
+                    text(said, "reason", text(said, "detail", ""))));
+        }
+        return Optional.ofNullable(PERMIT_CALLS.get(call)).map(word -> permit(self, word, asked, answer));
     }
 
-    private static String permit(HostId self, GateRoute route, JsonObject asked, Answer answer) {
+    private static String permit(HostId self, String word, JsonObject asked, Answer answer) {
         Object found = answer.body().getValue("permit");
         JsonObject permit = found instanceof JsonObject given ? given : asked;
         String what = found == null
-                ? route.word() + " " + text(answer.body(), "code", "-")
-                : route.word() + " " + text(permit, "stage", "-") + " permit=" + permit.getValue("id");
+                ? word + " " + text(answer.body(), "code", "-")
+                : word + " " + text(permit, "stage", "-") + " permit=" + permit.getValue("id");
         return of(
                 text(permit, "vm", "-"),
                 text(permit, "lastHost", "-"),

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.agent.peer.PeerJson;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.message.RefusalCode;
@@ -8,7 +9,7 @@ import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.JsonObject;
 
 /**
- * An error as RFC 9457 has it.
+ * An error of the agent's API in the form of RFC 9457, from which a caller learns why it failed and whether to retry.
  *
  * @param code stable; also the last part of the type URI
  * @param retryable whether the same request may succeed later without anybody acting

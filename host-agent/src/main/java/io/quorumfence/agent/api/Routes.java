@@ -1,7 +1,14 @@
 package io.quorumfence.agent.api;
 
-import io.quorumfence.agent.api.Caller.Right;
+import io.quorumfence.agent.host.Threads;
+import io.quorumfence.agent.peer.Caller;
+import io.quorumfence.agent.peer.Caller.Right;
+import io.quorumfence.agent.peer.Exchange;
+import io.quorumfence.agent.peer.MalformedJson;
+import io.quorumfence.agent.peer.PeerJson;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.wire.api.AgentRequests;
 import io.quorumfence.wire.api.PeerMessages;
 import io.quorumfence.wire.api.ShortStatus;
 import io.quorumfence.wire.api.StatusParts;
@@ -22,11 +29,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who may call what, and where it goes. Belongs to one event loop. */
+/** Maps each path of the agent's API to its handler, and to the right a caller needs. Belongs to one event loop. */
 final class Routes {
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
     static final long BODY_MAX = 64 * 1024;
@@ -34,6 +42,7 @@ final class Routes {
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
     private static final int[] ROUTER_STATUSES = {400, 404, 405, 406, 413, 415, 500};
 
+    private final Executor pages = Threads.queueing("api-pages", 4);
     private final Vertx vertx;
     private final ApiSettings settings;
     private final ApiSources sources;
@@ -53,14 +62,15 @@ final class Routes {
     Router router() {
         Router router = Router.router(vertx);
         reads(router);
-        gateCalls(router);
+        GateCalls.ROUTES.forEach(route -> gate(router, route));
+        post(router, AgentRequests.GRANT_BATCH.path(), Right.GATE, this::grantMany);
         peer(router, PeerJson.OPINION_PATH, (request, body) -> {
             boolean withDevice = request.queryParams().contains(PeerJson.WITH_DEVICE);
-            ask(request, PeerQuestions.opinion(caller(request).host(), body, withDevice));
+            ask(request, Exchange.opinion(asker(request), body, withDevice));
         });
-        question(router, PeerJson.SHELL_PATH, PeerQuestions::shell);
-        question(router, PeerJson.STORAGE_PATH, PeerQuestions::storage);
-        question(router, PeerJson.PROMISE_PATH, PeerQuestions::promise);
+        peer(router, PeerJson.SHELL_PATH, (request, body) -> ask(request, Exchange.shell(asker(request), body)));
+        peer(router, PeerJson.STORAGE_PATH, (request, body) -> ask(request, Exchange.storage(asker(request), body)));
+        peer(router, PeerJson.PROMISE_PATH, (request, body) -> ask(request, Exchange.promise(asker(request), body)));
         for (String path : List.of(StorageCalls.CLOSE_PATH, StorageCalls.RECORD_PATH)) {
             peer(
                     router,
@@ -69,7 +79,8 @@ final class Routes {
                             request, gateDeadline.get(), StorageCalls.question(path, body), GateCalls::record));
         }
         sources.calls()
-                .forEach(call -> post(router, call.path(), call.right(), (request, body) -> call.serve(request)));
+                .forEach(call ->
+                        post(router, call.endpoint().path(), call.right(), (request, body) -> call.serve(request)));
         for (int status : ROUTER_STATUSES) {
             router.errorHandler(status, request -> failed(request, status));
         }
@@ -81,7 +92,7 @@ final class Routes {
                 router,
                 "/health",
                 Right.READ,
-                request -> Replies.send(request, Answer.ok(sources.health().get())));
+                request -> HttpAnswers.send(request, Answer.ok(sources.health().get())));
         get(router, "/v1/status", Right.READ, request -> {
             String known = request.request().getHeader(StatusParts.HEADER);
             made(
@@ -112,61 +123,49 @@ final class Routes {
                         request, gateDeadline.get(), RequestObservation.RecordAsked::new, GateCalls::record));
     }
 
-    private void gateCalls(Router router) {
-        gate(router, "/v1/reaction", GateRoute.REACTION);
-        gate(router, "/v1/hold", GateRoute.HOLD);
-        gate(router, "/v1/vms/:vm/absence", GateRoute.ABSENCE);
-        gate(router, "/v1/permits", GateRoute.GRANT);
-        post(router, "/v1/permits/batch", Right.GATE, this::grantMany);
-        gate(router, "/v1/permits/:permit/redeem", GateRoute.REDEEM);
-        gate(router, "/v1/permits/:permit/end", GateRoute.END);
-        gate(router, "/v1/release", GateRoute.RELEASE);
-        gate(router, "/v1/hosts/:host/confirm-dead", GateRoute.CONFIRM_DEAD);
-        gate(router, "/v1/hosts/:host/fence", GateRoute.FENCE);
-        gate(router, "/v1/hosts/:host/power/trust", GateRoute.DEVICE_TRUST);
-        gate(router, "/v1/vms/:vm/class", GateRoute.VM_CLASS);
-        gate(router, "/v1/hosts/:host/siblings", GateRoute.SIBLINGS);
-        gate(router, "/v1/members/:host", GateRoute.MEMBER);
-    }
-
-    /** Many permits in one call, so that they reach the record in one version. */
+    /** Many permits in one call, so that they reach the record in one version. A malformed one fails alone. */
     private void grantMany(RoutingContext request, JsonObject body) throws MalformedJson {
+        List<JsonObject> grants = PeerJson.read(body, AgentRequests.GRANT_BATCH.request()).permits().stream()
+                .map(JsonObject::new)
+                .toList();
         waiting.askAll(
                 request,
                 gateDeadline.get(),
-                GateCalls.grants(body),
-                GateRoute.GRANT::rendering,
-                (place, answer) -> GateTrace.log(
-                        settings.self(),
-                        GateRoute.GRANT,
-                        Optional.empty(),
-                        body.getJsonArray("permits").getJsonObject(place),
-                        answer));
+                grants.stream()
+                        .map(grant -> question(GateCalls.GRANT, request, grant))
+                        .toList(),
+                GateCalls.GRANT::answer,
+                (place, answer) -> GateTrace.log(settings.self(), AgentRequests.GRANT, "", grants.get(place), answer));
     }
 
-    private void gate(Router router, String path, GateRoute route) {
+    private void gate(Router router, GateCalls.Route<?> route) {
         post(
                 router,
-                path,
+                route.endpoint().path(),
                 Right.GATE,
                 (request, body) -> waiting.ask(
                         request,
                         gateDeadline.get(),
-                        id -> route.question(id, request, body),
-                        route::rendering,
-                        answer -> GateTrace.log(
-                                settings.self(), route, Optional.ofNullable(request.pathParam("vm")), body, answer)));
+                        question(route, request, body),
+                        route::answer,
+                        answer -> GateTrace.log(settings.self(), route.endpoint(), idInPath(request), body, answer)));
     }
 
-    private void question(Router router, String path, PeerQuestions.BodyReader reader) {
-        peer(
-                router,
-                path,
-                (request, body) -> ask(request, reader.read(caller(request).host(), body)));
+    private static Waiting.Question question(GateCalls.Route<?> route, RoutingContext request, JsonObject body) {
+        return reply -> route.question(new GateCalls.Call(reply, caller(request).name(), idInPath(request)), body);
     }
 
-    private void ask(RoutingContext request, PeerQuestions.Exchange asked) {
-        waiting.ask(request, settings.peerDeadline(), asked.question(), asked.rendering());
+    private static String idInPath(RoutingContext request) {
+        return String.join("", request.pathParams().values());
+    }
+
+    private static HostId asker(RoutingContext request) {
+        return caller(request).host();
+    }
+
+    private void ask(RoutingContext request, Exchange asked) {
+        Waiting.Rendering rendering = reply -> asked.answer().apply(reply).map(body -> Answer.of(200, body));
+        waiting.ask(request, settings.peerDeadline(), asked.question()::apply, rendering);
     }
 
     /** The version comes before everything else: the fields of another one may mean something else. */
@@ -176,7 +175,7 @@ final class Routes {
             if (version == PeerJson.VERSION) {
                 handler.handle(request, body);
             } else {
-                Replies.send(request, Problem.versionMismatch(version).answer());
+                HttpAnswers.send(request, Problem.versionMismatch(version).answer());
             }
         });
     }
@@ -205,7 +204,7 @@ final class Routes {
                                 request,
                                 body(request).orElseThrow(() -> new MalformedJson("the body is not a JSON object")));
                     } catch (MalformedJson e) {
-                        Replies.send(
+                        HttpAnswers.send(
                                 request,
                                 Problem.badRequest(String.valueOf(e.getMessage()))
                                         .answer());
@@ -222,13 +221,13 @@ final class Routes {
         }
         String who = caller.map(known -> "certificate name '" + known.name() + "'")
                 .orElse("a certificate without exactly one common name");
-        Replies.send(
+        HttpAnswers.send(
                 request,
                 Problem.forbidden(who + " may not call " + request.normalizedPath())
                         .answer());
     }
 
-    static Caller caller(RoutingContext request) {
+    private static Caller caller(RoutingContext request) {
         return request.get(Caller.class.getName());
     }
 
@@ -247,7 +246,7 @@ final class Routes {
 
     /** Made on a worker and in no order: one slow reader must not hold up another. */
     private void made(RoutingContext request, String contentType, Callable<Buffer> page) {
-        vertx.executeBlocking(page, false)
+        Threads.call(pages, vertx.getOrCreateContext(), page)
                 .onSuccess(body -> request.response()
                         .putHeader("Content-Type", contentType)
                         .putHeader("Cache-Control", "no-store")
@@ -263,6 +262,6 @@ final class Routes {
         if (status == 405) {
             request.response().putHeader("Allow", gets.contains(request.normalizedPath()) ? "GET" : "POST");
         }
-        Replies.send(request, Problem.ofStatus(status).answer());
+        HttpAnswers.send(request, Problem.ofStatus(status).answer());
     }
 }

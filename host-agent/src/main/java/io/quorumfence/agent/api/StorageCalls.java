@@ -1,5 +1,7 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.agent.peer.MalformedJson;
+import io.quorumfence.agent.peer.PeerJson;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.CellRules;
 import io.quorumfence.model.StorageId;
@@ -36,7 +38,7 @@ public final class StorageCalls {
     }
 
     private static Waiting.Question closing(JsonObject body) throws MalformedJson {
-        var asked = GateCalls.read(body, PeerMessages.CloseStorages.class);
+        var asked = PeerJson.read(body, PeerMessages.CloseStorages.class);
         try {
             List<StorageId> next = Stream.of(asked.storages().split(",", -1))
                     .map(StorageId::new)
@@ -51,7 +53,7 @@ public final class StorageCalls {
     }
 
     private static Waiting.Question showing(JsonObject body) throws MalformedJson {
-        String image = GateCalls.read(body, PeerMessages.ShowRecord.class).record();
+        String image = PeerJson.read(body, PeerMessages.ShowRecord.class).record();
         CellRecord record = RecordImage.read(image, NO_BOOT)
                 .orElseThrow(() -> new MalformedJson("field 'record' must be a cell record"));
         return id -> new RequestObservation.RecordShown(id, record);

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.api;
 
-import io.quorumfence.agent.shell.ReplyRouter;
+import io.quorumfence.agent.fencing.ReplyRouter;
+import io.quorumfence.agent.peer.MalformedJson;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
@@ -63,7 +64,7 @@ final class Waiting {
             Consumer<Answer> beside) {
         ask(request.normalizedPath(), deadline, question, rendering, answer -> {
             beside.accept(answer);
-            Replies.send(request, answer);
+            HttpAnswers.send(request, answer);
         });
     }
 
@@ -83,7 +84,7 @@ final class Waiting {
                 results[place] =
                         new AgentResponses.Result(answer.status(), answer.body().getMap());
                 if (--open[0] == 0) {
-                    Replies.send(request, Answer.of(200, new AgentResponses.Batch(List.of(results))));
+                    HttpAnswers.send(request, Answer.of(200, new AgentResponses.Batch(List.of(results))));
                 }
             });
         }

@@ -1,4 +1,4 @@
-/** The agent's HTTP: what it serves, who may ask, and the JSON that both ends of a peer call share. */
+/** The agent's HTTPS server: what it serves, and who may ask. */
 @NullMarked
 package io.quorumfence.agent.api;
 

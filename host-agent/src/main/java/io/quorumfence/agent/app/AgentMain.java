@@ -1,31 +1,33 @@
 package io.quorumfence.agent.app;
 
-import io.quorumfence.agent.cli.CellSetupCommand;
-import io.quorumfence.agent.cli.ConfigCommand;
-import io.quorumfence.agent.cli.DoctorCommand;
-import io.quorumfence.agent.cli.KeysCommand;
-import io.quorumfence.agent.cli.PowerCommand;
-import io.quorumfence.agent.cli.Rehearsal;
-import io.quorumfence.agent.cli.ReplayCommand;
-import io.quorumfence.agent.cli.ReportCommand;
-import io.quorumfence.agent.cli.StorageCheck;
-import io.quorumfence.agent.cli.StorageInit;
-import io.quorumfence.agent.cli.VmDefinitionCommand;
-import io.quorumfence.agent.cli.record.RecordCommand;
+import io.quorumfence.agent.admin.cli.CellSetupCommand;
+import io.quorumfence.agent.admin.cli.ConfigCommand;
+import io.quorumfence.agent.admin.cli.DoctorCommand;
+import io.quorumfence.agent.admin.cli.KeysCommand;
+import io.quorumfence.agent.admin.cli.PowerCommand;
+import io.quorumfence.agent.admin.cli.Rehearsal;
+import io.quorumfence.agent.admin.cli.ReplayCommand;
+import io.quorumfence.agent.admin.cli.ReportCommand;
+import io.quorumfence.agent.admin.cli.StorageCheck;
+import io.quorumfence.agent.admin.cli.StorageInit;
+import io.quorumfence.agent.admin.cli.VmDefinitionCommand;
+import io.quorumfence.agent.admin.cli.record.RecordCommand;
+import io.quorumfence.agent.admin.doctor.AgentPages;
+import io.quorumfence.agent.admin.setup.TooOldAgents;
+import io.quorumfence.agent.config.AgentConfig;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.config.Secrets;
-import io.quorumfence.agent.doctor.AgentPages;
-import io.quorumfence.agent.effect.local.RunDirectory;
-import io.quorumfence.agent.effect.local.StartMark;
-import io.quorumfence.agent.effect.storage.UnfitDevices;
-import io.quorumfence.agent.process.AgentProcess;
-import io.quorumfence.agent.process.FreezeSupport;
-import io.quorumfence.agent.process.LastLines;
-import io.quorumfence.agent.process.PtraceScope;
-import io.quorumfence.agent.process.Reload;
-import io.quorumfence.agent.process.StartConfig;
-import io.quorumfence.agent.setup.TooOldAgents;
+import io.quorumfence.agent.daemon.AgentProcess;
+import io.quorumfence.agent.daemon.LastLines;
+import io.quorumfence.agent.daemon.Reload;
+import io.quorumfence.agent.daemon.StartConfig;
+import io.quorumfence.agent.fencing.local.FreezeSupport;
+import io.quorumfence.agent.fencing.local.PtraceScope;
+import io.quorumfence.agent.fencing.local.RunDirectory;
+import io.quorumfence.agent.fencing.local.StartMark;
+import io.quorumfence.agent.host.StartException;
+import io.quorumfence.agent.storage.UnfitDevices;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.Meaning;
 import io.quorumfence.model.HostId;
@@ -134,7 +136,10 @@ public final class AgentMain implements Callable<Integer> {
             warnings.addAll(unfit); // an armed host whose agent does not start is reset
             if (check) {
                 FreezeSupport.refusal(read).ifPresent(why -> {
-                    throw new StartException(why);
+                    if (read.cell().mustFreeze()) {
+                        throw new StartException(why);
+                    }
+                    warnings.add(why);
                 });
                 checkReleases(read).ifPresent(warnings::add);
                 PrintWriter out = spec.commandLine().getOut();

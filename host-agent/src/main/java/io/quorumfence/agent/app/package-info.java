@@ -1,4 +1,4 @@
-/** The published types of the host agent: its main class, its configuration and its start failure. */
+/** The entry point of {@code qf-agent}. Units and launchers name its main class. */
 @NullMarked
 package io.quorumfence.agent.app;
 

@@ -1,7 +1,6 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.host.StartException;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.CellRules;
@@ -40,6 +39,8 @@ import java.util.stream.Stream;
  * is wrong, what would be right. What it returns has passed every rule.
  */
 public final class AgentConfigFile {
+    public static final Path DEFAULT_RUN = Path.of("/run/quorumfence");
+
     private static final Map<String, WatchdogKind> WATCHDOGS = new TreeMap<>(Map.of(
             "device", WatchdogKind.DEVICE,
             "fifo-lab", WatchdogKind.FIFO_LAB,
@@ -53,7 +54,7 @@ public final class AgentConfigFile {
     private static final int RUN_MAX = 80;
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    /** The fence helper's own bound: an ssh command that is given up earlier has never heard the verdict. */
+    /** The time limit of {@code qf-fence-helper}. SSH fencing that gives up earlier would miss its verdict. */
     static final Duration FENCE_HELPER = Duration.ofSeconds(4);
 
     private AgentConfigFile() {}
@@ -224,7 +225,7 @@ public final class AgentConfigFile {
 
     /** A socket's address holds 107 bytes. */
     private static Path run(YamlSection top, Hook hook) {
-        Path run = top.absolute("run", LastGoodConfig.DEFAULT_RUN);
+        Path run = top.absolute("run", DEFAULT_RUN);
         if (hook.isAsked() && run.toString().length() > RUN_MAX) {
             throw top.wrong("run", "has more than " + RUN_MAX + " characters, and hook.mode needs a socket there");
         }

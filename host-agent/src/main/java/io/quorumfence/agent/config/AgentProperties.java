@@ -1,6 +1,6 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.host.StartException;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.DeadlineRules;
 import io.quorumfence.model.SelfFenceAction;
@@ -112,7 +112,7 @@ public final class AgentProperties {
     }
 
     /** The keys that were read, as a properties file. */
-    String text() {
+    public String text() {
         StringBuilder text = new StringBuilder();
         found.forEach(
                 (key, raw) -> text.append(key).append('=').append(raw.text).append('\n'));

@@ -1,7 +1,6 @@
 package io.quorumfence.agent.config;
 
 import io.netty.util.NetUtil;
-import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.model.HostId;
 import io.quorumfence.yaml.YamlSection;

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the shipped agent.yaml says of each key, in the comment above it: unit, default, too low, too high. */
+/** The comment above each key of the shipped agent.yaml, which {@code qf-agent config} shows as that key's help. */
 public final class KeyTexts {
     private static final Pattern KEY = Pattern.compile("( *)(- )?(# )?([a-z][A-Za-z]*):( .*)?");
     private static final Pattern REMARK = Pattern.compile(" *# ?(.*)");

@@ -1,7 +1,5 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.effect.power.PowerDevice;
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.model.HostId;
 import io.quorumfence.yaml.YamlSection;
@@ -16,7 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The sections {@code power} and {@code ladder}: which fence devices there are, and which rungs are climbed when. */
+/**
+ * The sections {@code power} and {@code ladder}: which fence devices there are, and which fencing methods are tried
+ * when.
+ */
 record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
     private static final Pattern AGENT = Pattern.compile("fence_[a-z0-9_]{1,40}");
     private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
@@ -47,7 +48,7 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
 
     /** The section {@code power}, and whether the site has set its {@code flight}. */
     private record Devices(AgentConfig.Power power, boolean flightIsSet, boolean switchOn) {
-        FenceLadder.Rungs rungs(HostId host, FenceLadder.Span shell, FenceLadder.Span powered) {
+        FenceLadder.Methods methods(HostId host, FenceLadder.Span shell, FenceLadder.Span powered) {
             List<List<PowerDevice>> levels = power.levels().getOrDefault(host, List.of());
             boolean exact = !flightIsSet
                     && !levels.isEmpty()
@@ -55,7 +56,7 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
                             .flatMap(List::stream)
                             .map(PowerDevice::agent)
                             .allMatch(EXACT_STATUS::contains);
-            return new FenceLadder.Rungs(!levels.isEmpty(), shell, powered, exact, switchOn);
+            return new FenceLadder.Methods(!levels.isEmpty(), shell, powered, exact, switchOn);
         }
     }
 
@@ -193,32 +194,33 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
     private static FenceLadder ladder(YamlSection s, List<HostId> members, Devices devices, ProfileSection own) {
         FenceLadder.Span shell = span(s, "siblingSsh", own);
         FenceLadder.Span powered = span(s, "power", own);
-        Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
-        members.forEach(host -> rungs.put(host, devices.rungs(host, shell, powered)));
+        Map<HostId, FenceLadder.Methods> methods = new HashMap<>();
+        members.forEach(host -> methods.put(host, devices.methods(host, shell, powered)));
         if (s.has("hosts")) {
             s.list("hosts", one -> {
                 HostId host = member(one, members);
-                rungs.put(host, devices.rungs(host, span(one, "siblingSsh", shell), span(one, "power", powered)));
+                methods.put(host, devices.methods(host, span(one, "siblingSsh", shell), span(one, "power", powered)));
                 return host;
             });
         }
-        return new FenceLadder(rungs, devices.power().flight(), devices.power().timeout());
+        return new FenceLadder(
+                methods, devices.power().flight(), devices.power().timeout());
     }
 
     /** The cell's, or the profile's. */
     private static FenceLadder.Span span(YamlSection s, String key, ProfileSection own) {
         return s.in(
                 key,
-                rung -> new FenceLadder.Span(
-                        own.over(rung, "after", rung.duration("after", Duration.ZERO, Duration.ZERO, HOUR)),
-                        own.over(rung, "atMost", rung.duration("atMost", Duration.ZERO, Duration.ZERO, HOUR))));
+                method -> new FenceLadder.Span(
+                        own.over(method, "after", method.duration("after", Duration.ZERO, Duration.ZERO, HOUR)),
+                        own.over(method, "atMost", method.duration("atMost", Duration.ZERO, Duration.ZERO, HOUR))));
     }
 
     private static FenceLadder.Span span(YamlSection s, String key, FenceLadder.Span preset) {
         return s.in(
                 key,
-                rung -> new FenceLadder.Span(
-                        rung.duration("after", preset.after(), Duration.ZERO, HOUR),
-                        rung.duration("atMost", preset.atMost(), Duration.ZERO, HOUR)));
+                method -> new FenceLadder.Span(
+                        method.duration("after", preset.after(), Duration.ZERO, HOUR),
+                        method.duration("atMost", preset.atMost(), Duration.ZERO, HOUR)));
     }
 }

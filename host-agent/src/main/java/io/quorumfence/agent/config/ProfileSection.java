@@ -51,10 +51,10 @@ final class ProfileSection {
             return read;
         });
         s.in("ladder", ladder -> {
-            for (String rung : new String[] {"siblingSsh", "power"}) {
-                ladder.in(rung, span -> {
-                    note(read, span, "ladder." + rung + ".", "after", Duration.ZERO, HOUR);
-                    note(read, span, "ladder." + rung + ".", "atMost", Duration.ZERO, HOUR);
+            for (String method : new String[] {"siblingSsh", "power"}) {
+                ladder.in(method, span -> {
+                    note(read, span, "ladder." + method + ".", "after", Duration.ZERO, HOUR);
+                    note(read, span, "ladder." + method + ".", "atMost", Duration.ZERO, HOUR);
                     return read;
                 });
             }

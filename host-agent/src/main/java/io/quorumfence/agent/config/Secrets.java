@@ -1,7 +1,6 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.host.StartException;
 import io.quorumfence.model.HostId;
 import io.quorumfence.wire.CellCertificate;
 import io.quorumfence.wire.MacKey;

@@ -1,7 +1,5 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.effect.alert.AlertTarget;
 import io.quorumfence.config.DeadlineRules;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.DurationText;
@@ -31,12 +29,13 @@ record SelfFenceSection(
         int failures,
         boolean standIn,
         boolean freezes,
+        Optional<Boolean> isFreezeOptional,
         AgentConfig.SelfFence deeds) {
     static final Map<String, Boolean> SWITCH = new LinkedHashMap<>();
     private static final Map<String, Action> ACTIONS = new LinkedHashMap<>();
 
     /** A value of the key {@code action}. */
-    private record Action(SelfFenceAction published, boolean freezes) {}
+    private record Action(SelfFenceAction published, boolean freezes, boolean isOptional) {}
 
     static {
         SWITCH.put("on", true);
@@ -46,8 +45,9 @@ record SelfFenceSection(
         SWITCH.put("false", false);
         Arrays.stream(SelfFenceAction.values())
                 .filter(SelfFenceAction::isConfigurable)
-                .forEach(action -> ACTIONS.put(action.word(), new Action(action, false)));
-        ACTIONS.put(Reaction.FREEZE, new Action(SelfFenceAction.STOP_VMS, true));
+                .forEach(action -> ACTIONS.put(action.word(), new Action(action, false, false)));
+        ACTIONS.put(Reaction.FREEZE, new Action(SelfFenceAction.STOP_VMS, true, false));
+        ACTIONS.put(Reaction.FREEZE_OR_STOP, new Action(SelfFenceAction.STOP_VMS, true, true));
     }
 
     private static final Map<String, Boolean> SCOPES = Map.of("all", false, "lost-storage", true);
@@ -55,9 +55,11 @@ record SelfFenceSection(
 
     static SelfFenceSection read(YamlSection s, AgentProperties properties) {
         boolean lostStorage = s.choice("scope", false, SCOPES);
-        Optional<Action> chosen = s.choice("action", ACTIONS);
+        // qf cell init writes freeze-or-stop unasked, so an action in agent.properties comes before it.
+        Optional<Action> chosen = s.choice("action", ACTIONS)
+                .filter(own -> !own.isOptional() || properties.action().isEmpty());
         SelfFenceAction action = from(s, "action", chosen.map(Action::published), properties.action())
-                .orElseGet(() -> s.choice("action", new Action(SelfFenceAction.STOP_VMS, false), ACTIONS)
+                .orElseGet(() -> s.choice("action", new Action(SelfFenceAction.STOP_VMS, false, false), ACTIONS)
                         .published());
         if (lostStorage && !action.isEnforceable()) {
             throw s.wrong(
@@ -85,6 +87,7 @@ record SelfFenceSection(
                 failures,
                 s.choice("standIn", true, SWITCH),
                 chosen.filter(Action::freezes).isPresent(),
+                chosen.filter(Action::isOptional).map(any -> true),
                 deeds(s, lostAfter(s, lostStorage, StorageCare.LOST_AFTER)));
     }
 
@@ -124,7 +127,7 @@ record SelfFenceSection(
         if (trigger == AgentConfig.Trigger.COMMAND && reboot.isEmpty()) {
             throw s.wrong("rebootCommand", "is missing; trigger command needs it");
         }
-        boolean resets = s.choice("hangingDisks", false, HANGS);
+        boolean resets = s.choice("hangingDisks", lostAfter.isPresent(), HANGS);
         if (resets && lostAfter.isEmpty()) {
             throw s.wrong("hangingDisks", "reset needs selfFence.scope: lost-storage");
         }
@@ -148,7 +151,7 @@ record SelfFenceSection(
     }
 
     Reaction reaction(boolean shadow) {
-        return new Reaction(on, shadow, cooldown, standIn, freezes);
+        return new Reaction(on, shadow, cooldown, standIn, freezes, isFreezeOptional);
     }
 
     /** The deadlines with a lease that is long enough for the failures that must come first. */

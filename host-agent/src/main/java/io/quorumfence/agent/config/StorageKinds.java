@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The keys of an entry of {@code storages} that say where it lies. */
+/** Reads from an entry of {@code storages} in agent.yaml where the agent finds that quorum storage. */
 final class StorageKinds {
     private static final int ETCD_PORT = 2379;
     private static final int PORT_MAX = 65_535;

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The mount table of this host. Looking a path up does not touch its file system. */
+/** The mount table, which tells on what storage a VM's disk lies without touching a file system that may hang. */
 public record Mounts(List<Mount> all) {
     public static final Path TABLE = Path.of("/proc/self/mountinfo");
 

@@ -1,9 +1,11 @@
 package io.quorumfence.agent.host;
 
-import java.time.Duration;
+import io.vertx.core.Context;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedTransferQueue;
@@ -13,10 +15,15 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Named daemon threads and bounded pools. Each feature makes its own, so that none waits for another's work. */
+/**
+ * Named daemon threads and bounded pools, for calls that can hang for ever. Each resource has its own pool, so that
+ * none waits for another. An idle pool has no thread.
+ */
 public final class Threads {
     /** A pool size at which each hung disk of a large host can hold a thread without delaying other work. */
     public static final int ONE_PER_DISK = 2048;
+
+    private static final long IDLE_S = 2;
 
     private Threads() {}
 
@@ -33,18 +40,6 @@ public final class Threads {
         return thread;
     }
 
-    /** Runs the work on the calling thread, with a pause after each run, until that thread is interrupted. */
-    public static void repeat(Duration pause, Runnable work) {
-        try {
-            while (true) {
-                work.run();
-                Thread.sleep(pause.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     /** Runs work that may hang on a new thread, so that the caller can stop waiting for it. */
     public static <T> Future<T> call(String name, Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
@@ -52,14 +47,34 @@ public final class Threads {
         return task;
     }
 
-    /** One thread for delayed and periodic tasks. */
+    /** Runs work that may hang in a pool, and gives its result on an event loop. */
+    public static <T> io.vertx.core.Future<T> call(Executor pool, Context loop, Callable<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        pool.execute(() -> {
+            try {
+                result.complete(work.call());
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return io.vertx.core.Future.fromCompletionStage(result, loop);
+    }
+
+    /** One thread, for tasks that may be delayed. */
     public static ScheduledThreadPoolExecutor timer(String name) {
-        return new ScheduledThreadPoolExecutor(1, work -> daemon(name, work));
+        return ending(new ScheduledThreadPoolExecutor(1, work -> daemon(name, work)));
     }
 
     /** One thread, which refuses a task while {@code waitingMax} others wait. */
     public static ThreadPoolExecutor serial(String name, int waitingMax) {
         return pool(name, 1, new ArrayBlockingQueue<>(waitingMax));
+    }
+
+    /** The same, but the thread stays once it has started. */
+    public static ThreadPoolExecutor resident(String name, int waitingMax) {
+        ThreadPoolExecutor pool = serial(name, waitingMax);
+        pool.allowCoreThreadTimeOut(false);
+        return pool;
     }
 
     /** Runs a task at once, or refuses it while all threads are busy. */
@@ -81,11 +96,18 @@ public final class Threads {
                 throw new RejectedExecutionException(name + " is closed");
             }
             full.getQueue().add(task);
+            full.prestartCoreThread(); // The last thread may have ended meanwhile.
         });
         return pool;
     }
 
     private static ThreadPoolExecutor pool(String name, int threadsMax, BlockingQueue<Runnable> queue) {
-        return new ThreadPoolExecutor(1, threadsMax, 30, TimeUnit.SECONDS, queue, work -> daemon(name, work));
+        return ending(new ThreadPoolExecutor(1, threadsMax, 0, TimeUnit.SECONDS, queue, work -> daemon(name, work)));
+    }
+
+    private static <T extends ThreadPoolExecutor> T ending(T pool) {
+        pool.setKeepAliveTime(IDLE_S, TimeUnit.SECONDS);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 }

@@ -1,4 +1,4 @@
-/** What every feature needs from this machine. Features share this code, but no thread or connection. */
+/** What every feature needs from this machine: programs, threads and mounts. They share only the code. */
 @NullMarked
 package io.quorumfence.agent.host;
 

@@ -3,7 +3,7 @@ package io.quorumfence.agent.journal;
 import io.quorumfence.wire.Sha256;
 
 /**
- * Where the chain stands: the number of the last line and its hash, which the next line carries.
+ * The number and hash of the journal's last line. The next line carries the hash, so a lost or changed line shows.
  *
  * @param seq 0 before the first line
  * @param hash SHA-256 of the last line without its newline, in hex

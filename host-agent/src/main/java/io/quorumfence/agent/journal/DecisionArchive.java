@@ -31,18 +31,18 @@ final class DecisionArchive {
 
     private final JournalSpec spec;
     private final JournalSpec archive;
-    private final ThreadPoolExecutor lane = Threads.serial("journal-archive", 1);
+    private final ThreadPoolExecutor worker = Threads.serial("journal-archive", 1);
 
     DecisionArchive(JournalSpec spec) {
         this.spec = spec;
         long fileBytes = Math.max(1024, spec.rotateBytes() / 16);
         archive = new JournalSpec(spec.directory().resolve(DIRECTORY), spec.about(), fileBytes, Integer.MAX_VALUE);
-        lane.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardOldestPolicy());
+        worker.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardOldestPolicy());
     }
 
     /** Makes room for the newest file to fill up. Returns at once. */
     void makeRoom(long wallMs) {
-        lane.execute(() -> {
+        worker.execute(() -> {
             try {
                 boolean hasDeleted = true;
                 while (hasDeleted) {
@@ -56,8 +56,8 @@ final class DecisionArchive {
 
     /** Lets the work that is due end. */
     void close() throws InterruptedException {
-        lane.shutdown();
-        boolean unused = lane.awaitTermination(1, TimeUnit.MINUTES);
+        worker.shutdown();
+        boolean unused = worker.awaitTermination(1, TimeUnit.MINUTES);
     }
 
     private boolean deleteOne(long wallMs) throws IOException {

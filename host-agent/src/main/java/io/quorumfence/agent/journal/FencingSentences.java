@@ -39,7 +39,7 @@ import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.Phrases;
 import org.slf4j.event.Level;
 
-/** How this host suspects and fences another one. */
+/** The sentences in which the log tells an operator how this host suspects and fences another one. */
 final class FencingSentences {
     private FencingSentences() {}
 
@@ -151,7 +151,7 @@ final class FencingSentences {
 
     /** These recur with each heartbeat for as long as a failover waits. */
     private static EventSentence attemptEnded(AttemptEnded e) {
-        String text = "This host does not fence " + e.suspect() + " now (" + e.code() + "): " + e.why() + ".";
+        String text = "This host does not fence " + e.suspect() + " now (" + e.code() + "): " + Phrases.ended(e.why());
         boolean isRoutine = CellRefusal.LOCK_HELD.is(e.code()) || CellRefusal.LEASE_RUNNING.is(e.code());
         return new EventSentence(isRoutine ? Level.DEBUG : Level.INFO, text);
     }

@@ -37,7 +37,7 @@ import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.StartRefusal;
 import org.slf4j.event.Level;
 
-/** What this host says of itself: its membership, its lease, its self-fencing and its alerts. */
+/** The sentences in which the log tells an operator of this host's membership, lease, self-fencing and alerts. */
 final class HostSentences {
     private HostSentences() {}
 
@@ -138,7 +138,7 @@ final class HostSentences {
 
     /** After a failed start, recovery asks to end the permit until the VM is verified gone. */
     private static EventSentence refused(RequestRefused e) {
-        String text = "Refused the " + e.request() + " (" + e.code() + "): " + e.detail() + ".";
+        String text = "Refused the " + e.request() + " (" + e.code() + "): " + Phrases.ended(e.detail());
         boolean isRace = StartRefusal.PERMIT_REDEEMED.is(e.code()) || StartRefusal.PERMIT_EXISTS.is(e.code());
         return new EventSentence(isRace ? Level.DEBUG : Level.INFO, text);
     }

@@ -1,6 +1,6 @@
 package io.quorumfence.agent.journal;
 
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentState;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.journal.JournalWriter.Dropped;
 import io.quorumfence.model.event.JournalEvent;
@@ -44,7 +44,7 @@ public final class Journal implements AutoCloseable {
     private static final long RETRY_MS = 500;
     private static final long STUCK_NS = Duration.ofSeconds(3).toNanos();
     private static final long IDLE = Long.MAX_VALUE;
-    private static final Entry END = new Entry(List.of(), false, new CompletableFuture<>());
+    private static final QueuedLines END = new QueuedLines(List.of(), false, new CompletableFuture<>());
 
     private final JournalWriter writer;
     private final @Nullable DecisionArchive archive;
@@ -53,7 +53,7 @@ public final class Journal implements AutoCloseable {
 
     private final Repeats repeats = new Repeats();
     private final JournalAlarm alarm;
-    private final BlockingQueue<Entry> queue = new LinkedBlockingQueue<>();
+    private final BlockingQueue<QueuedLines> queue = new LinkedBlockingQueue<>();
     /** Released when the writer must not wait for more lines. */
     private final Semaphore due = new Semaphore(0);
 
@@ -64,7 +64,7 @@ public final class Journal implements AutoCloseable {
     private final List<Long> ticks = new ArrayList<>();
 
     private final Troubles troubles;
-    private final Thread thread;
+    final Thread thread;
     private volatile long busySinceNs = IDLE;
     private volatile boolean closing;
     private volatile boolean isSnapshotQueued;
@@ -99,7 +99,7 @@ public final class Journal implements AutoCloseable {
         for (JournalEvent event : events) {
             lines.add(new Line.Event(event, lines.isEmpty() ? before : List.of(), nowNs, wallMs));
         }
-        Entry entry = new Entry(lines, true, new CompletableFuture<>());
+        QueuedLines entry = new QueuedLines(lines, true, new CompletableFuture<>());
         if (!offer(entry, QUEUE_MAX)) {
             lose(droppedEvents, entry.size());
             entry.fail("no room in the journal's queue");
@@ -133,12 +133,12 @@ public final class Journal implements AutoCloseable {
         due.release();
     }
 
-    /** The core's state after all that was appended. Nobody may change it any more. */
+    /** The core's state after all that was appended. Only for the thread that steps it, which may go on at once. */
     public void reached(AgentState state, long nowNs, long wallMs) {
         boolean isCalm = queued.get() < QUEUE_MAX / 4 && droppedEvents.get() + droppedObservations.get() == 0;
         if (isCalm && !isSnapshotQueued && wantsSnapshot.compareAndSet(true, false)) {
             isSnapshotQueued = true;
-            note(new Line.Snapshot(state, takeTicks(), nowNs, wallMs));
+            note(new Line.Snapshot(StateSnapshot.take(state), takeTicks(), nowNs, wallMs));
         }
     }
 
@@ -152,7 +152,7 @@ public final class Journal implements AutoCloseable {
 
     /** A line that nobody waits for; it gives way when the queue is half full. */
     private void note(Line line) {
-        Entry entry = new Entry(List.of(line), false, new CompletableFuture<>());
+        QueuedLines entry = new QueuedLines(List.of(line), false, new CompletableFuture<>());
         if (!offer(entry, QUEUE_MAX / 2)) {
             lose(droppedObservations, 1);
         }
@@ -174,7 +174,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    private boolean offer(Entry entry, int limit) {
+    private boolean offer(QueuedLines entry, int limit) {
         watchTheWriter();
         if (closing || queued.addAndGet(entry.size()) > limit) {
             queued.addAndGet(-entry.size());
@@ -226,7 +226,7 @@ public final class Journal implements AutoCloseable {
     }
 
     private void writeUntilClosed() throws InterruptedException {
-        List<Entry> batch = new ArrayList<>();
+        List<QueuedLines> batch = new ArrayList<>();
         boolean last = false;
         while (!last) {
             batch.clear();
@@ -239,8 +239,8 @@ public final class Journal implements AutoCloseable {
             last = batch.remove(END);
             Batch encoded = encode(batch);
             boolean written = encoded.isEmpty() || retryUntilDone(() -> write(encoded));
-            queued.addAndGet(-batch.stream().mapToInt(Entry::size).sum());
-            if (batch.stream().anyMatch(Entry::isSnapshot)) {
+            queued.addAndGet(-batch.stream().mapToInt(QueuedLines::size).sum());
+            if (batch.stream().anyMatch(QueuedLines::isSnapshot)) {
                 isSnapshotQueued = false;
             }
             if (!written) {
@@ -252,12 +252,12 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Once for all tries. A value that the journal cannot hold is a bug; it costs its own lines and no others. */
-    private Batch encode(List<Entry> entries) {
+    private Batch encode(List<QueuedLines> entries) {
         Batch batch = new Batch(new ArrayList<>(), new ArrayList<>());
         if (writer.startsFile()) {
             repeats.forget(); // a file can be read without those before it
         }
-        for (Entry entry : entries) {
+        for (QueuedLines entry : entries) {
             try {
                 batch.contents()
                         .addAll(entry.lines().stream()
@@ -279,7 +279,7 @@ public final class Journal implements AutoCloseable {
     private void write(Batch batch) throws IOException {
         // A gap is noted ahead of its place, but not ahead of a snapshot, from which a replay would run into it.
         Dropped dropped = isSnapshotQueued ? Dropped.NONE : new Dropped(droppedEvents.get(), droppedObservations.get());
-        boolean flush = batch.entries().stream().anyMatch(Entry::needsFlush);
+        boolean flush = batch.entries().stream().anyMatch(QueuedLines::needsFlush);
         boolean startsFile = writer.startsFile();
         Line first = batch.entries().get(0).lines().get(0);
         writer.write(batch.contents(), first, dropped, flush);
@@ -316,7 +316,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    private record Batch(List<Entry> entries, List<byte[]> contents) {
+    private record Batch(List<QueuedLines> entries, List<byte[]> contents) {
         boolean isEmpty() {
             return entries.isEmpty();
         }

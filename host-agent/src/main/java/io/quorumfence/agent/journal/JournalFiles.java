@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The files of one journal, by name in the order of their lines. */
+/** Names a journal's files in the order of their lines, so that a replay and the clean-up find the oldest first. */
 final class JournalFiles {
     private static final String PREFIX = "journal-";
     private static final String SUFFIX = ".jsonl";

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One line read back.
+ * One line of the journal as it is read back, from which {@code qf replay} makes the core's decisions again.
  *
  * @param kind start, event, observation, ticks, open or gap
  * @param text the line as it stands

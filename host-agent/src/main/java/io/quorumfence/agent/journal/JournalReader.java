@@ -24,12 +24,12 @@ public final class JournalReader {
 
     /** @param passedOver runs for each line that is cut off or damaged */
     static void read(Path directory, Consumer<JournalLine> into, Runnable passedOver) throws IOException {
-        RecordReader values = new RecordReader();
+        RepeatsJson.Earlier earlier = new RepeatsJson.Earlier();
         for (Path file : Files.isRegularFile(directory) ? List.of(directory) : JournalFiles.list(directory)) {
             forEachLine(file, (number, line, whole) -> {
                 Optional<JsonNode> tree = whole ? Line.parse(line) : Optional.empty();
                 try {
-                    tree.ifPresentOrElse(node -> into.accept(line(node, line, values)), passedOver);
+                    tree.ifPresentOrElse(node -> into.accept(line(node, line, earlier)), passedOver);
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException(
                             file.getFileName() + " line " + number + ": " + e.getMessage(), e);
@@ -38,7 +38,7 @@ public final class JournalReader {
         }
     }
 
-    private static JournalLine line(JsonNode node, byte[] text, RecordReader values) {
+    private static JournalLine line(JsonNode node, byte[] text, RepeatsJson.Earlier earlier) {
         String kind = node.path(Line.KIND).asText();
         JsonNode data = node.path(Line.DATA);
         List<Long> ticks = new ArrayList<>();
@@ -50,18 +50,9 @@ public final class JournalReader {
                 node.path(Line.WALL).asLong(),
                 new String(text, StandardCharsets.UTF_8),
                 ticks,
-                kind.equals(Line.START) ? known(values, data, JournalStart.class) : Optional.empty(),
-                kind.equals(Line.EVENT) ? known(values, data, JournalEvent.class) : Optional.empty(),
-                kind.equals(Line.OBSERVATION) ? known(values, data, Observation.class) : Optional.empty());
-    }
-
-    /** Empty for a type that a newer version wrote. */
-    private static <T> Optional<T> known(RecordReader values, JsonNode data, Class<T> type) {
-        try {
-            return Optional.of(values.next(data, type));
-        } catch (RecordReader.UnknownName e) {
-            return Optional.empty();
-        }
+                kind.equals(Line.START) ? ValueJson.read(data, JournalStart.class, earlier) : Optional.empty(),
+                kind.equals(Line.EVENT) ? ValueJson.read(data, JournalEvent.class, earlier) : Optional.empty(),
+                kind.equals(Line.OBSERVATION) ? ValueJson.read(data, Observation.class, earlier) : Optional.empty());
     }
 
     /** Calls with every line of a file, the last one also when its newline is missing. */

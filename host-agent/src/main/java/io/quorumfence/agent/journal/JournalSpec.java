@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where and how much.
+ * Where a journal lies, and how much of it is kept.
  *
  * @param about written into the head of each file: cell, host, boot; no secrets
  * @param rotateBytes a file larger than this is followed by a new one

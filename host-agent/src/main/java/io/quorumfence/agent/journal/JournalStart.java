@@ -1,10 +1,11 @@
 package io.quorumfence.agent.journal;
 
-import io.quorumfence.agent.core.BootFacts;
+import io.quorumfence.agent.fencing.core.BootFacts;
 import io.quorumfence.config.CellConfig;
 
 /**
- * Everything the core of one process began with. It holds no secret: keys are in files that it does not name.
+ * What the core of one agent process began with, so that a replay can begin alike. It holds no secret: keys are in
+ * files that it does not name.
  *
  * @param facts what tmpfs, shared memory and the kernel told
  */

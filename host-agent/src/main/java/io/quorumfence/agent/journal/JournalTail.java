@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The end of a file that an earlier agent wrote.
+ * The end of a journal file that an earlier agent wrote, from which this agent continues the chain of hashes.
  *
  * @param chain where the chain stands after the last whole line
  * @param goodLength where that line ends; what is behind it was torn by a crash

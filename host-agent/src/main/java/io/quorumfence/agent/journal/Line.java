@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.Observation;
 import java.io.ByteArrayOutputStream;
@@ -16,8 +15,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** What one line says, before it has its place in the chain. */
+/** What one line of the journal records for {@code qf replay}, before it gets its number and place in the chain. */
 sealed interface Line {
     String EVENT = "event";
     String OBSERVATION = "observation";
@@ -50,7 +50,7 @@ sealed interface Line {
     record Started(JournalStart start, long nowNs, long wallMs) implements Line {}
 
     /** The core's state after the lines before this one and its ticks: a replay can begin here too. */
-    record Snapshot(AgentState state, List<Long> ticks, long nowNs, long wallMs) implements Line {}
+    record Snapshot(Supplier<JsonNode> state, List<Long> ticks, long nowNs, long wallMs) implements Line {}
 
     /** The head of a file or of a new writer's part of one. */
     record Opened(Map<String, String> about, long nowNs, long wallMs) implements Line {}
@@ -97,24 +97,24 @@ sealed interface Line {
             writeTicks(event.ticks(), out);
             out.writeFieldName(DATA);
             // Whole, because a decision outlasts the lines around it.
-            new RecordWriter(out, null).write(event.event(), JournalEvent.class);
+            ValueJson.write(out, event.event(), null);
         } else if (line instanceof Observed observed) {
             out.writeStringField(KIND, OBSERVATION);
             writeTicks(observed.ticks(), out);
             out.writeFieldName(DATA);
-            new RecordWriter(out, repeats).write(observed.observation(), Observation.class);
+            ValueJson.write(out, observed.observation(), repeats);
         } else if (line instanceof Ticks only) {
             out.writeStringField(KIND, "ticks");
             writeTicks(only.ticks(), out);
         } else if (line instanceof Started started) {
             out.writeStringField(KIND, START);
             out.writeFieldName(DATA);
-            new RecordWriter(out, repeats).write(started.start(), JournalStart.class);
+            ValueJson.write(out, started.start(), repeats);
         } else if (line instanceof Snapshot snapshot) {
             out.writeStringField(KIND, SNAPSHOT);
             writeTicks(snapshot.ticks(), out);
             out.writeFieldName(DATA);
-            out.writeTree(StateSnapshot.write(snapshot.state()));
+            out.writeTree(snapshot.state().get());
         } else if (line instanceof Opened opened) {
             out.writeStringField(KIND, "open");
             out.writeNumberField("version", 1);

@@ -1,12 +1,13 @@
 package io.quorumfence.agent.journal;
 
-import io.quorumfence.agent.core.AgentCore;
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentCore;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.step.Step;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class Replay {
     private static final Observation TICK = new LocalObservation.Ticked();
 
-    private final AgentCore core = new AgentCore();
     private final Consumer<Decision> into;
     private final ArrayDeque<Decision> expected = new ArrayDeque<>();
     private @Nullable AgentState state;
@@ -128,7 +128,7 @@ public final class Replay {
             AgentState found = StateSnapshot.read(Line.parse(line.text().getBytes(StandardCharsets.UTF_8))
                     .orElseThrow()
                     .path(Line.DATA));
-            host = AgentFacts.host(found).value();
+            host = CoreView.of(found).config().host().value();
             state = found;
             end = null;
             processes++;
@@ -155,16 +155,15 @@ public final class Replay {
     }
 
     private void step(Observation observation, long nowNs, long seq) {
-        AgentState before = state;
-        if (before == null || difference != null) {
+        AgentState own = state;
+        if (own == null || difference != null) {
             return;
         }
         if (!expected.isEmpty()) {
             difference = "before line " + seq + ": the core decides " + expected.peek() + ", the journal says nothing";
             return;
         }
-        var step = core.stepInPlace(before, observation, nowNs);
-        state = step.next();
+        Step step = AgentCore.step(own, observation, nowNs);
         steps++;
         step.events().forEach(event -> expected.add(new Decision(nowNs, event)));
     }

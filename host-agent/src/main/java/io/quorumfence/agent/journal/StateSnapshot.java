@@ -1,12 +1,13 @@
 package io.quorumfence.agent.journal;
 
+import static java.util.Map.entry;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentState;
 import io.quorumfence.cause.Causes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -17,6 +18,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -42,20 +45,65 @@ import org.jspecify.annotations.Nullable;
 final class StateSnapshot {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String ROOT = "io.quorumfence.";
+    private static final String CORE = AgentState.class.getPackageName() + ".";
+    /** What snapshots call the core's package. */
+    private static final String STORED_CORE = ROOT + "agent.core.";
+
     /** A file must not choose among all classes. */
     private static final Pattern OF_CORE = Pattern.compile("(agent\\.core|config|model|quorum|record)\\.[\\w.$]+");
 
+    /** Classes and fields that have another name in the snapshots of 0.6. */
+    private static final Map<String, String> RENAMED = Map.ofEntries(
+            entry("EndedLives", "EndedIncarnations"),
+            entry("FirstSights", "FirstSeenTimes"),
+            entry("Lane", "WorkerState"),
+            entry("LaneScheduler", "WorkerScheduler"),
+            entry("Latch", "LeaseExpiry"),
+            entry("Rung", "FencingMethod"),
+            entry("Rungs", "Methods"),
+            entry("StandInBrief", "LeaseHandover"),
+            entry("StorageLanes", "WorkerStates"),
+            entry("checkedLives", "checkedIncarnations"),
+            entry("lanes", "workers"),
+            entry("latch", "leaseExpiry"),
+            entry("latchListedEmpty", "leaseExpiryListedEmpty"),
+            entry("latchQuestion", "leaseExpiryQuestion"),
+            entry("latchRetryNs", "leaseExpiryRetryNs"),
+            entry("latchStopDone", "leaseExpiryStopDone"),
+            entry("life", "incarnation"),
+            entry("sights", "views"),
+            entry("triedLives", "triedIncarnations"));
+
+    private static final Pattern NAME = Pattern.compile("\\w+");
+
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return Stream.of(type.getDeclaredFields())
+                    .filter(field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible())
+                    .toList();
+        }
+    };
+
+    /** An object as it was at one moment: the values of its fields. Only its identity is compared. */
+    private record Part(Class<?> type, List<@Nullable Object> values) {}
+
+    /** A container as it was at one moment. */
+    private record Items(String kind, List<@Nullable Object> values) {}
+
+    private final IdentityHashMap<Object, Part> parts = new IdentityHashMap<>();
     private final IdentityHashMap<Object, Integer> numbers = new IdentityHashMap<>();
     private final Map<Integer, Object> objects = new HashMap<>();
 
     private StateSnapshot() {}
 
-    static JsonNode write(AgentState state) {
-        try {
-            return new StateSnapshot().node(state);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the core's state cannot be read", e);
-        }
+    /**
+     * Copies what can change, on the thread that steps the state. Records are immutable and make up nearly all of a
+     * large state, so they are only read when the result is asked for its JSON, which any thread may do.
+     */
+    static Supplier<JsonNode> take(AgentState state) {
+        Object copy = new StateSnapshot().copy(state);
+        return () -> new StateSnapshot().node(copy);
     }
 
     /** @throws IllegalArgumentException if it is damaged, or of another release */
@@ -67,52 +115,83 @@ final class StateSnapshot {
         }
     }
 
-    private JsonNode node(@Nullable Object value) throws ReflectiveOperationException {
-        if (value == null || value instanceof Long || value instanceof Boolean || value instanceof String) {
-            return JSON.pojoNode(value);
-        } else if (value instanceof Integer
-                || value instanceof Double
-                || value instanceof UUID
-                || value instanceof Duration) {
-            return nodes(value.getClass().getSimpleName(), List.of(value.toString()));
+    private @Nullable Object copy(@Nullable Object value) {
+        if (value == null || isPlain(value) || value instanceof Enum<?> || value instanceof Record) {
+            return value;
         } else if (value instanceof Optional<?> optional) {
-            return nodes("Optional", optional.stream().toList());
+            return items("Optional", optional.stream().toList());
         } else if (value instanceof OptionalLong optional) {
-            return nodes("OptionalLong", optional.stream().boxed().toList());
+            return items("OptionalLong", optional.stream().boxed().toList());
         } else if (value instanceof long[] array) {
-            return nodes("long[]", LongStream.of(array).boxed().toList());
+            return items("long[]", LongStream.of(array).boxed().toList());
         } else if (value instanceof List<?> list) {
-            return nodes("List", list);
+            return items("List", list);
         } else if (value instanceof Set<?> set) {
-            return nodes(set instanceof SortedSet<?> ? "SortedSet" : "Set", set);
+            return items(set instanceof SortedSet<?> ? "SortedSet" : "Set", set);
         } else if (value instanceof Map<?, ?> map) {
             List<Object> pairs = new ArrayList<>();
             map.forEach((key, of) -> Collections.addAll(pairs, key, of));
-            return nodes(map instanceof SortedMap<?, ?> ? "SortedMap" : "Map", pairs);
-        } else if (value instanceof Enum<?> constant) {
-            return nodes(name(constant.getDeclaringClass()), List.of(constant.name()));
-        } else if (numbers.containsKey(value)) {
-            return JSON.arrayNode().add("same").add(numbers.get(value));
+            return items(map instanceof SortedMap<?, ?> ? "SortedMap" : "Map", pairs);
         }
-        ArrayNode object = JSON.arrayNode().add(name(value.getClass())).add(numbers.size());
-        numbers.put(value, numbers.size());
+        return part(value);
+    }
+
+    private static boolean isPlain(Object value) {
+        return value instanceof Number
+                || value instanceof Boolean
+                || value instanceof String
+                || value instanceof UUID
+                || value instanceof Duration;
+    }
+
+    private Items items(String kind, Collection<?> values) {
+        Items items = new Items(kind, new ArrayList<>(values));
+        items.values().replaceAll(this::copy);
+        return items;
+    }
+
+    private Part part(Object object) {
+        Part part = parts.get(object);
+        if (part == null) {
+            part = new Part(object.getClass(), new ArrayList<>());
+            parts.put(object, part); // before its fields, which may refer back to it
+            for (Field field : FIELDS.get(part.type())) {
+                try {
+                    part.values().add(copy(field.get(object)));
+                } catch (IllegalAccessException e) {
+                    throw new IllegalStateException("the core's state cannot be read", e);
+                }
+            }
+        }
+        return part;
+    }
+
+    private JsonNode node(@Nullable Object copy) {
+        if (copy == null || copy instanceof Long || copy instanceof Boolean || copy instanceof String) {
+            return JSON.pojoNode(copy);
+        } else if (isPlain(copy)) {
+            return JSON.arrayNode().add(copy.getClass().getSimpleName()).add(copy.toString());
+        } else if (copy instanceof Enum<?> constant) {
+            return JSON.arrayNode().add(name(constant.getDeclaringClass())).add(constant.name());
+        } else if (copy instanceof Items items) {
+            ArrayNode all = JSON.arrayNode().add(items.kind());
+            items.values().forEach(item -> all.add(node(item)));
+            return all;
+        }
+        Part part = copy instanceof Part mutable ? mutable : part(copy);
+        if (numbers.containsKey(part)) {
+            return JSON.arrayNode().add("same").add(numbers.get(part));
+        }
+        ArrayNode object = JSON.arrayNode().add(name(part.type())).add(numbers.size());
+        numbers.put(part, numbers.size());
         ObjectNode fields = object.addObject();
-        for (Field field : fields(value.getClass())) {
-            fields.set(field.getName(), node(field.get(value)));
-        }
+        Iterator<@Nullable Object> values = part.values().iterator();
+        FIELDS.get(part.type()).forEach(field -> fields.set(field.getName(), node(values.next())));
         return object;
     }
 
-    private JsonNode nodes(String kind, Collection<?> values) throws ReflectiveOperationException {
-        ArrayNode all = JSON.arrayNode().add(kind);
-        for (Object value : values) {
-            all.add(node(value));
-        }
-        return all;
-    }
-
     private static String name(Class<?> type) {
-        return checked(type.getName().replace(ROOT, ""));
+        return checked(type.getName().replace(CORE, STORED_CORE).replace(ROOT, ""));
     }
 
     private static String checked(String name) {
@@ -120,12 +199,6 @@ final class StateSnapshot {
             throw new IllegalArgumentException("a snapshot cannot hold a " + name);
         }
         return name;
-    }
-
-    private static List<Field> fields(Class<?> type) {
-        return Stream.of(type.getDeclaredFields())
-                .filter(field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible())
-                .toList();
     }
 
     private @Nullable Object value(JsonNode node) throws ReflectiveOperationException {
@@ -152,10 +225,15 @@ final class StateSnapshot {
             case "SortedMap" -> filled(new TreeMap<>(), values(node));
             case "same" -> requireNonNull(objects.get(Integer.valueOf(text)), "it has no object " + text);
             default -> {
-                Class<?> type = Class.forName(ROOT + checked(kind));
+                String name = NAME.matcher(checked(kind)).replaceAll(part -> renamed(part.group()));
+                Class<?> type = Class.forName((ROOT + name).replace(STORED_CORE, CORE));
                 yield type.isEnum() ? constant(type, text) : object(type, Integer.valueOf(text), node.path(2));
             }
         };
+    }
+
+    private static String renamed(String stored) {
+        return RENAMED.getOrDefault(stored, stored);
     }
 
     private List<Object> values(JsonNode node) throws ReflectiveOperationException {
@@ -180,23 +258,32 @@ final class StateSnapshot {
     }
 
     private Object object(Class<?> type, Integer number, JsonNode node) throws ReflectiveOperationException {
-        List<Field> fields = fields(type);
-        if (!fields.stream().map(Field::getName).allMatch(node::has)) {
-            throw new IllegalArgumentException(type.getSimpleName() + " has other fields in this release");
+        List<Field> fields = FIELDS.get(type);
+        List<String> names = fields.stream().map(Field::getName).toList();
+        Map<String, JsonNode> stored = new LinkedHashMap<>();
+        node.forEachEntry((name, value) -> stored.put(names.contains(name) ? name : renamed(name), value));
+        Map<String, Object> values = new HashMap<>();
+        for (Field field : fields) {
+            // A field that a later release adds is optional.
+            if (field.getType() == Optional.class) {
+                values.put(field.getName(), Optional.empty());
+            } else if (!stored.containsKey(field.getName())) {
+                throw new IllegalArgumentException(type.getSimpleName() + " has other fields in this release");
+            }
         }
         // A component may refer back to its owner, so the owner exists first.
         Object blank = type.isRecord() ? null : blank(type);
         objects.put(number, blank);
-        Map<String, Object> values = new HashMap<>();
         // Also those that this release lacks, because a later field may refer to an object within them.
-        for (Map.Entry<String, JsonNode> field : node.properties()) {
+        for (Map.Entry<String, JsonNode> field : stored.entrySet()) {
             values.put(field.getKey(), value(field.getValue()));
         }
         if (blank == null) {
-            RecordShape shape = RecordShape.of(type);
-            Object record = shape.make(shape.components().stream()
-                    .map(one -> values.get(one.getName()))
-                    .toArray());
+            Constructor<?> canonical = type.getDeclaredConstructor(
+                    fields.stream().map(Field::getType).toArray(Class<?>[]::new));
+            canonical.setAccessible(true);
+            Object record =
+                    canonical.newInstance(names.stream().map(values::get).toArray());
             objects.put(number, record);
             return record;
         }

@@ -3,7 +3,7 @@ package io.quorumfence.agent.journal;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Tells the alarm of each trouble once, when it begins, and once when it ends. Safe from any thread. */
+/** Raises and clears each alert of the journal only once, however often a write fails. Safe from any thread. */
 final class Troubles {
     private final JournalAlarm alarm;
     private final Set<String> open = ConcurrentHashMap.newKeySet();

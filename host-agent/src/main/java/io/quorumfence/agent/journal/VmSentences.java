@@ -21,7 +21,7 @@ import io.quorumfence.model.event.JournalEvent.StorageLossJudged;
 import io.quorumfence.model.event.JournalEvent.VmsOfStorageEnded;
 import io.quorumfence.model.message.Phrases;
 
-/** What this host decides about single VMs. */
+/** The sentences in which the log tells an operator what this host decides about single VMs. */
 final class VmSentences {
     private VmSentences() {}
 
@@ -70,7 +70,7 @@ final class VmSentences {
     private static EventSentence permit(PermitDecided e) {
         Permit permit = e.permit();
         return switch (permit.stage()) {
-            // A direct permit (rule 23) is never seen as granted, so both stages name the last host and the proof.
+            // One change may both grant and redeem a permit (rule 23), so both stages name the last host and the proof.
             case GRANTED, REDEEMED ->
                 info(
                         "VM {}, last on {}, may start on {} (permit {}{}, proof by {}).",

@@ -5,7 +5,7 @@ import io.quorumfence.model.event.JournalEvent;
 import java.lang.reflect.RecordComponent;
 import java.util.Set;
 
-/** Compares decisions apart from their wording, which another release may have changed. */
+/** Lets a replay compare decisions apart from their wording, which another release may have changed. */
 final class Wording {
     /** The fields of events that hold a text for people. */
     private static final Set<String> PROSE =

@@ -2,9 +2,8 @@ package io.quorumfence.agent.telemetry;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.effect.local.KeeperPort;
-import io.quorumfence.agent.shell.AgentLoop;
+import io.quorumfence.agent.fencing.AgentLoop;
+import io.quorumfence.agent.fencing.local.KeeperPort;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.Version;
 import java.util.List;
@@ -18,23 +17,26 @@ public final class AgentMeters {
         Gauge.builder(
                         "quorumfence.lease.remaining.seconds",
                         loop,
-                        l -> AgentFacts.leaseRemainingSeconds(l.state(), clock.getAsLong()))
+                        l -> l.view().lease().remainingSeconds(clock.getAsLong()))
                 .description("remaining time of this host's lease, 0 without a lease")
                 .register(meters);
         Gauge.builder("quorumfence.build.info", () -> 1)
                 .description("always 1; the label names the release")
                 .tag("version", Version.NUMBER)
                 .register(meters);
-        Gauge.builder("quorumfence.lease.used.ratio", loop, l -> AgentFacts.leaseUsed(l.state(), clock.getAsLong()))
+        Gauge.builder(
+                        "quorumfence.lease.used.ratio",
+                        loop,
+                        l -> l.view().lease().used(clock.getAsLong()))
                 .description("used share of the lease; at 1 the host fences itself")
                 .register(meters);
-        Gauge.builder("quorumfence.armed", loop, l -> AgentFacts.isArmed(l.state()) ? 1 : 0)
+        Gauge.builder("quorumfence.armed", loop, l -> l.view().lease().isArmed() ? 1 : 0)
                 .description("1 while the watchdog is armed and both majorities know it")
                 .register(meters);
-        Gauge.builder("quorumfence.suspects", loop, l -> AgentFacts.suspects(l.state()))
+        Gauge.builder("quorumfence.suspects", loop, l -> l.view().suspects().size())
                 .description("hosts that this host suspects")
                 .register(meters);
-        Gauge.builder("quorumfence.record.version", loop, l -> AgentFacts.recordVersion(l.state()))
+        Gauge.builder("quorumfence.record.version", loop, l -> l.view().recordVersion())
                 .description("newest version of the cell record that this host knows")
                 .register(meters);
         Gauge.builder("quorumfence.loop.delay.worst.seconds", loop, AgentLoop::takeWorstDelaySeconds)
@@ -44,7 +46,7 @@ public final class AgentMeters {
     }
 
     public static void bindWatchdog(MeterRegistry meters, AgentLoop loop, KeeperPort keeper) {
-        Gauge.builder("quorumfence.watchdog.open", loop, l -> AgentFacts.isWatchdogOpen(l.state()) ? 1 : 0)
+        Gauge.builder("quorumfence.watchdog.open", loop, l -> l.view().own().isWatchdogOpen() ? 1 : 0)
                 .description("1 while the keeper runs and its watchdog is open; at 0 this host cannot fence itself")
                 .register(meters);
         Gauge.builder(
@@ -70,14 +72,14 @@ public final class AgentMeters {
             Gauge.builder(
                             "quorumfence.storage.age.seconds",
                             loop,
-                            l -> AgentFacts.storageAgeSeconds(l.state(), storage, clock.getAsLong()))
+                            l -> l.view().storage(storage).ageSeconds(clock.getAsLong()))
                     .description("age of the last good answer of a quorum storage")
                     .tag("storage", storage.value())
                     .register(meters);
             Gauge.builder(
                             "quorumfence.storage.latency.seconds",
                             loop,
-                            l -> AgentFacts.storageLatencySeconds(l.state(), storage))
+                            l -> l.view().storage(storage).latencyNs() / 1e9)
                     .description("duration of the last finished operation")
                     .tag("storage", storage.value())
                     .register(meters);

@@ -1,8 +1,8 @@
 package io.quorumfence.agent.telemetry;
 
-import io.quorumfence.agent.effect.local.HookAnswers;
-import io.quorumfence.agent.effect.local.HookPlace;
-import io.quorumfence.agent.effect.power.PowerFencer;
+import io.quorumfence.agent.fencing.power.PowerFencer;
+import io.quorumfence.agent.hook.HookAnswers;
+import io.quorumfence.agent.hook.HookPlace;
 import io.quorumfence.wire.api.AgentResponses;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.JsonObject;

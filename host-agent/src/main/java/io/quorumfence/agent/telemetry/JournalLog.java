@@ -1,12 +1,12 @@
 package io.quorumfence.agent.telemetry;
 
-import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.config.AgentConfig;
+import io.quorumfence.agent.fencing.EventLog;
+import io.quorumfence.agent.fencing.core.AgentState;
 import io.quorumfence.agent.journal.Journal;
 import io.quorumfence.agent.journal.JournalSpec;
 import io.quorumfence.agent.journal.JournalStart;
 import io.quorumfence.agent.journal.SpareJournal;
-import io.quorumfence.agent.shell.EventLog;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
-/** The journal as the shell sees it; stamps each entry with the wall clock, for people. */
+/** Writes the loop's observations and decisions to the journal and the logs, each with its wall time. */
 public final class JournalLog implements EventLog {
     private final JournalAlerts alerts;
     private final Journal journal;

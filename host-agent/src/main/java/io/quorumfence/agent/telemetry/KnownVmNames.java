@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Remembers the name of each VM that this host has run or that the catalog has, also after it has stopped. */
+/** Remembers the names of this host's and the catalog's VMs, also after a stop, so logs can show them for UUIDs. */
 public final class KnownVmNames implements VmNames {
     /** Several times the VMs of the largest cell. */
     static final int KEPT = 20_000;

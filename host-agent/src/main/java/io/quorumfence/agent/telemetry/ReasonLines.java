@@ -1,14 +1,14 @@
 package io.quorumfence.agent.telemetry;
 
-import io.quorumfence.agent.effect.local.Syslog;
-import io.quorumfence.agent.effect.local.Syslog.Severity;
+import io.quorumfence.agent.fencing.local.Syslog;
+import io.quorumfence.agent.fencing.local.Syslog.Severity;
 import io.quorumfence.agent.journal.EventSentence;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.message.VmNames;
 import java.util.List;
 import java.util.Optional;
 
-/** Which decisions are also said to the host's log, before they take effect, and how urgent they are. */
+/** Writes decisions such as a self-fence to syslog before they take effect, so that the reason is logged. */
 public final class ReasonLines {
     private final Syslog syslog;
     private final VmNames names;

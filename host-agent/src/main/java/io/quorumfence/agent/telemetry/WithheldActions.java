@@ -8,7 +8,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The newest actions that this agent withheld in shadow mode, in a cooldown or while disarmed. Any thread. */
+/**
+ * The newest actions that this agent withheld in shadow mode, in a cooldown or while disarmed. An operator sees from
+ * them what the agent would have done, for example before the cell begins to enforce. Any thread.
+ */
 public final class WithheldActions {
     private static final int KEPT = 100;
 

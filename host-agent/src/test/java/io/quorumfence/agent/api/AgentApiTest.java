@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.quorumfence.agent.peer.PeerJson;
+import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Opinion;
@@ -15,7 +18,6 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.PromiseAnswer;
 import io.quorumfence.model.ReplyId;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
@@ -23,6 +25,7 @@ import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
 import io.quorumfence.testkit.Ports;
 import io.quorumfence.testkit.RetriedTest;
+import io.quorumfence.wire.api.PeerMessages;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
@@ -47,7 +50,7 @@ class AgentApiTest {
     final ApiBench bench = new ApiBench();
 
     private static final String VM = "00000000-0000-0001-0000-000000000002";
-    private static final Incarnation LIFE = new Incarnation(4, new UUID(8, 9));
+    private static final Incarnation INCARNATION = new Incarnation(4, new UUID(8, 9));
     private static final JsonObject GRANT = new JsonObject()
             .put("requestId", "r-1")
             .put("vm", VM)
@@ -91,7 +94,7 @@ class AgentApiTest {
                         .put("lastHost", "h3")
                         .put("destination", "h1")
                         .put("destinationCounter", 4)
-                        .put("destinationBootId", LIFE.bootId().toString())
+                        .put("destinationBootId", INCARNATION.bootId().toString())
                         .put("stage", "GRANTED")
                         .put("rung", "time")
                         .put("ttlMs", 60_000)
@@ -126,13 +129,13 @@ class AgentApiTest {
     }
 
     @Test
-    void anOperatorsWordNamesTheHostTwiceAndItsWholeLife() throws Exception {
+    void anOperatorsWordNamesTheHostTwiceAndItsWholeIncarnation() throws Exception {
         bench.onRequest(asked ->
-                bench.replies().deliver(new ReplyCommand.ReplyConfirmed(asked.reply(), new HostId("h3"), LIFE)));
+                bench.replies().deliver(new ReplyCommand.ReplyConfirmed(asked.reply(), new HostId("h3"), INCARNATION)));
         JsonObject word = new JsonObject()
                 .put("host", "h3")
                 .put("counter", 4)
-                .put("bootId", LIFE.bootId().toString())
+                .put("bootId", INCARNATION.bootId().toString())
                 .put("by", "ops")
                 .put("why", "no power")
                 .put("overrideStorm", true);
@@ -142,7 +145,7 @@ class AgentApiTest {
         assertThat(reply.status()).isEqualTo(202);
         assertThat(bench.seen())
                 .isEqualTo(new RequestObservation.ConfirmDeadAsked(
-                        new ReplyId(1), "coordinator", "ops", "no power", new HostId("h3"), LIFE, true));
+                        new ReplyId(1), "coordinator", "ops", "no power", new HostId("h3"), INCARNATION, true));
         assertThat(bench.post("coordinator", "/v1/hosts/h2/confirm-dead", word).problem())
                 .startsWith("bad-request: field 'host' must repeat the host of the path, h2");
         assertThat(bench.post("prometheus", "/v1/hosts/h3/confirm-dead", word).status())
@@ -171,7 +174,7 @@ class AgentApiTest {
     }
 
     @Test
-    void aHostsOwnWordIsABasisOnlyWithItsWholeLife() throws Exception {
+    void aHostsOwnWordIsABasisOnlyWithItsWholeIncarnation() throws Exception {
         JsonObject basis =
                 new JsonObject().put("kind", "host-says").put("host", "h3").put("counter", 4);
         assertThat(bench.post("coordinator", "/v1/permits", GRANT.copy().put("basis", basis))
@@ -180,12 +183,12 @@ class AgentApiTest {
 
         bench.onRequest(asked ->
                 bench.replies().deliver(new ReplyCommand.ReplyPermit(asked.reply(), permit(PermitStage.GRANTED))));
-        basis.put("bootId", LIFE.bootId().toString());
+        basis.put("bootId", INCARNATION.bootId().toString());
         assertThat(bench.post("coordinator", "/v1/permits", GRANT.copy().put("basis", basis))
                         .status())
                 .isEqualTo(201);
         assertThat(((RequestObservation.GrantAsked) bench.seen()).basis())
-                .isEqualTo(new PermitBasis.HostSays(new HostId("h3"), LIFE, Rung.HOST_SAYS));
+                .isEqualTo(new PermitBasis.HostSays(new HostId("h3"), INCARNATION, FencingMethod.HOST_SAYS));
     }
 
     @Test
@@ -219,7 +222,7 @@ class AgentApiTest {
     void aHostSaysWhetherTheVmIsAbsent(ReplyCommand.Absence said, String answer, boolean barrier) throws Exception {
         bench.onRequest(asked -> bench.replies()
                 .deliver(new ReplyCommand.ReplyAbsence(
-                        asked.reply(), VmId.of(VM), new HostId("h1"), LIFE, said, "as listed")));
+                        asked.reply(), VmId.of(VM), new HostId("h1"), INCARNATION, said, "as listed")));
 
         ApiBench.Reply reply =
                 bench.post("coordinator", "/v1/vms/" + VM + "/absence", new JsonObject().put("requestId", "r"));
@@ -229,7 +232,7 @@ class AgentApiTest {
                         .put("vm", VM)
                         .put("host", "h1")
                         .put("counter", 4)
-                        .put("bootId", LIFE.bootId().toString())
+                        .put("bootId", INCARNATION.bootId().toString())
                         .put("answer", answer)
                         .put("reason", "as listed")
                         .put("barrier", barrier));
@@ -266,23 +269,26 @@ class AgentApiTest {
 
     @Test
     void peersAreAskedUnderTheNameOfTheirCertificate() throws Exception {
-        PeerJson.OpinionQuestion opinion = new PeerJson.OpinionQuestion(new HostId("h3"), LIFE);
+        var opinion =
+                new PeerMessages.OpinionRequest(1, new HostId("h3"), PeerMessages.IncarnationBody.of(INCARNATION));
         bench.onRequest(
                 asked -> bench.replies().deliver(new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SEEN, false)));
-        ApiBench.Reply said = bench.post("h2", PeerJson.OPINION_PATH, PeerJson.encode(opinion));
+        ApiBench.Reply said = bench.post("h2", PeerJson.OPINION_PATH, PeerJson.write(opinion));
         assertThat(bench.seen())
-                .isEqualTo(
-                        new RequestObservation.OpinionAsked(new ReplyId(1), new HostId("h2"), new HostId("h3"), LIFE));
-        assertThat(PeerJson.opinion(opinion, said.json())).isEqualTo(Opinion.SEEN);
+                .isEqualTo(new RequestObservation.OpinionAsked(
+                        new ReplyId(1), new HostId("h2"), new HostId("h3"), INCARNATION));
+        assertThat(PeerJson.read(said.json(), PeerMessages.OpinionResponse.class))
+                .isEqualTo(new PeerMessages.OpinionResponse(1, opinion.suspect(), opinion.life(), Opinion.SEEN, null));
 
-        PeerJson.PromiseQuestion promise = new PeerJson.PromiseQuestion(claim(), 17, Optional.empty());
+        var promise = new PeerMessages.PromiseRequest(1, PeerMessages.ClaimBody.of(claim()), 17, null);
         PromiseAnswer answer = new PromiseAnswer(PromiseAnswer.Kind.PROMISED, 5, Optional.empty(), 0);
         bench.onRequest(asked -> bench.replies().deliver(new ReplyCommand.ReplyPromise(asked.reply(), answer)));
-        ApiBench.Reply promised = bench.post("h2", PeerJson.PROMISE_PATH, PeerJson.encode(promise));
+        ApiBench.Reply promised = bench.post("h2", PeerJson.PROMISE_PATH, PeerJson.write(promise));
         assertThat(bench.seen())
                 .isEqualTo(new RequestObservation.PromiseAsked(
                         new ReplyId(2), new HostId("h2"), claim(), 17, Optional.empty()));
-        assertThat(PeerJson.promiseAnswer(promise, promised.json())).isEqualTo(answer);
+        assertThat(PeerJson.read(promised.json(), PeerMessages.PromiseResponse.class))
+                .isEqualTo(promise.response(answer));
     }
 
     @ParameterizedTest
@@ -407,9 +413,9 @@ class AgentApiTest {
                 VmId.of(VM),
                 new HostId("h3"),
                 new HostId("h1"),
-                LIFE,
+                INCARNATION,
                 stage,
-                Rung.TIME,
+                FencingMethod.TIME,
                 Optional.of(new FenceToken(12)),
                 60_000);
     }
@@ -418,7 +424,7 @@ class AgentApiTest {
         return new Claim(
                 new FenceToken(41),
                 new HostId("h3"),
-                LIFE,
+                INCARNATION,
                 new HostId("h2"),
                 new Incarnation(2, new UUID(5, 6)),
                 ClaimStage.CLAIMED,

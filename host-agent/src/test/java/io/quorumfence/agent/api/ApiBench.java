@@ -1,6 +1,7 @@
 package io.quorumfence.agent.api;
 
-import io.quorumfence.agent.shell.ReplyRouter;
+import io.quorumfence.agent.fencing.ReplyRouter;
+import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;

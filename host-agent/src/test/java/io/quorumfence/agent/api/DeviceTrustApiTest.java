@@ -2,12 +2,13 @@ package io.quorumfence.agent.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.peer.PeerJson;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Opinion;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.wire.api.PeerMessages;
 import io.vertx.core.json.JsonObject;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -33,14 +34,16 @@ class DeviceTrustApiTest {
     /** An agent of release 0.4 would refuse the whole opinion. */
     @Test
     void onlyAPeerThatAsksForItGetsTheDistrustWithAnOpinion() throws Exception {
-        JsonObject question = PeerJson.encode(new PeerJson.OpinionQuestion(H3, new Incarnation(1, new UUID(1, 1))));
+        JsonObject question = PeerJson.write(
+                new PeerMessages.OpinionRequest(1, H3, new PeerMessages.IncarnationBody(1, new UUID(1, 1))));
         bench.onRequest(
                 asked -> bench.replies().deliver(new ReplyCommand.ReplyOpinion(asked.reply(), Opinion.SILENT, true)));
 
         assertThat(bench.post("h2", PeerJson.OPINION_PATH, question).json().fieldNames())
                 .containsExactlyInAnyOrder("v", "suspect", "life", "opinion");
-        assertThat(PeerJson.distrustsDevice(bench.post("h2", PeerJson.OPINION_PATH + "?device", question)
-                        .json()))
+        assertThat(bench.post("h2", PeerJson.OPINION_PATH + "?device", question)
+                        .json()
+                        .getBoolean("distrustsDevice"))
                 .isTrue();
     }
 }

@@ -2,9 +2,10 @@ package io.quorumfence.agent.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.HostId;
+import io.quorumfence.wire.api.AgentRequests;
 import io.vertx.core.json.JsonObject;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.Level;
 
@@ -19,16 +20,16 @@ class GateTraceTest {
             .put("requestId", "r-1")
             .put("stage", "REDEEMED");
 
-    private static String line(GateRoute route, JsonObject asked, Answer answer) {
-        return GateTrace.line(H2, route, Optional.of(VM), asked, answer).orElseThrow();
+    private static String line(AgentEndpoint<?, ?> route, JsonObject asked, Answer answer) {
+        return GateTrace.line(H2, route, VM, asked, answer).orElseThrow();
     }
 
     @Test
     void onlyTheRequestsOfOtherCallersAreLoggedByDefault() {
         Answer refused = new Answer(409, "application/problem+json", JsonObject.of("code", "permit-exists"));
-        assertThat(GateTrace.level(line(GateRoute.GRANT, JsonObject.of("requestId", "qf-recovery:a:1"), refused)))
+        assertThat(GateTrace.level(line(AgentRequests.GRANT, JsonObject.of("requestId", "qf-recovery:a:1"), refused)))
                 .isEqualTo(Level.DEBUG);
-        assertThat(GateTrace.level(line(GateRoute.GRANT, JsonObject.of("requestId", "r-1"), refused)))
+        assertThat(GateTrace.level(line(AgentRequests.GRANT, JsonObject.of("requestId", "r-1"), refused)))
                 .isEqualTo(Level.INFO);
     }
 
@@ -36,22 +37,22 @@ class GateTraceTest {
     void everyCallOfTheGateNamesTheRequestBehindTheCoordinatorsPrefix() {
         String prefix = "[pre-fence vm=" + VM + " suspect=h1 peer=h2] ";
         Answer given = Answer.ok(new JsonObject().put("permit", PERMIT));
-        assertThat(line(GateRoute.REDEEM, new JsonObject().put("vm", VM), given))
+        assertThat(line(AgentRequests.REDEEM, new JsonObject().put("vm", VM), given))
                 .isEqualTo(prefix + "redeem REDEEMED permit=9 request=r-1");
-        assertThat(line(GateRoute.END, new JsonObject(), given))
+        assertThat(line(AgentRequests.END, new JsonObject(), given))
                 .isEqualTo(prefix + "end REDEEMED permit=9 request=r-1");
         Answer no = Problem.refused("permit-exists", "permit 4 is open", false).answer();
-        assertThat(line(GateRoute.GRANT, PERMIT, no))
+        assertThat(line(AgentRequests.GRANT, PERMIT, no))
                 .isEqualTo(prefix + "grant permit-exists request=r-1: permit 4 is open");
         Answer absent = Answer.ok(new JsonObject().put("answer", "absent").put("reason", "not here"));
-        assertThat(line(GateRoute.ABSENCE, new JsonObject().put("requestId", "r-1"), absent))
+        assertThat(line(AgentRequests.ABSENCE, new JsonObject().put("requestId", "r-1"), absent))
                 .isEqualTo("[pre-fence vm=" + VM + " suspect=h2 peer=h2] absence absent request=r-1: not here");
     }
 
     @Test
     void aCallersTextIsOneLine() {
         JsonObject asked = new JsonObject().put("requestId", "r\n1" + "x".repeat(500));
-        String line = line(GateRoute.ABSENCE, asked, Answer.ok(new JsonObject()));
+        String line = line(AgentRequests.ABSENCE, asked, Answer.ok(new JsonObject()));
         assertThat(line).doesNotContain("\n").hasSizeLessThan(400);
     }
 }

@@ -1,11 +1,11 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ReplyId;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
@@ -84,7 +84,7 @@ class ReleasedCoordinatorTest {
                 asked.destination(),
                 BOOT,
                 PermitStage.GRANTED,
-                asked.basis() instanceof PermitBasis.HostSays said ? said.rung() : Rung.TIME,
+                asked.basis() instanceof PermitBasis.HostSays said ? said.rung() : FencingMethod.TIME,
                 asked.basis() instanceof PermitBasis.ProvenClaim claim ? Optional.of(claim.token()) : Optional.empty(),
                 asked.ttlMs());
     }

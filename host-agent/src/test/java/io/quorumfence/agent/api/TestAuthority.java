@@ -1,5 +1,6 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.agent.peer.TlsFiles;
 import java.io.IOException;
 import java.io.Writer;
 import java.math.BigInteger;

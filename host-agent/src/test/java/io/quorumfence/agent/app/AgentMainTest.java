@@ -3,10 +3,10 @@ package io.quorumfence.agent.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.api.TestAuthority;
-import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
-import io.quorumfence.agent.process.Reload;
+import io.quorumfence.agent.daemon.Reload;
+import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;

@@ -2,11 +2,12 @@ package io.quorumfence.agent.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.admin.doctor.AgentPages;
 import io.quorumfence.agent.api.TestAuthority;
-import io.quorumfence.agent.api.TlsFiles;
+import io.quorumfence.agent.config.AgentConfig;
 import io.quorumfence.agent.config.AgentConfigFile;
-import io.quorumfence.agent.doctor.AgentPages;
-import io.quorumfence.agent.effect.local.InMemoryTempDir;
+import io.quorumfence.agent.fencing.local.InMemoryTempDir;
+import io.quorumfence.agent.peer.TlsFiles;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
-import io.quorumfence.agent.effect.local.RunDirectory;
-import io.quorumfence.agent.process.StartConfig;
+import io.quorumfence.agent.daemon.StartConfig;
+import io.quorumfence.agent.fencing.local.RunDirectory;
+import io.quorumfence.agent.host.StartException;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.testkit.Extended;
 import io.vertx.core.json.JsonObject;

@@ -3,7 +3,7 @@ package io.quorumfence.agent.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.api.TestAuthority;
-import io.quorumfence.agent.api.TlsFiles;
+import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.testkit.Ports;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;

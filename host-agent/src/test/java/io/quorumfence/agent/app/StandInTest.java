@@ -2,7 +2,8 @@ package io.quorumfence.agent.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.effect.local.RunDirectory;
+import io.quorumfence.agent.fencing.local.RunDirectory;
+import io.quorumfence.agent.host.StartException;
 import io.quorumfence.testkit.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;

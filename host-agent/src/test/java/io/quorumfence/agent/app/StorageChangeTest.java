@@ -3,7 +3,7 @@ package io.quorumfence.agent.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorumfence.agent.setup.LocalStorages;
+import io.quorumfence.agent.admin.setup.LocalStorages;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.testkit.Nightly;
 import io.vertx.core.json.JsonObject;

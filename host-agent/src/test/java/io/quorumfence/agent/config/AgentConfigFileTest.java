@@ -3,8 +3,7 @@ package io.quorumfence.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.host.StartException;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.Rejoin;
@@ -131,11 +130,11 @@ class AgentConfigFileTest {
     }
 
     @Test
-    void hangingDisksResetAHostOnlyWhereASiteSaysSo() {
+    void hangingDisksResetAHostUnlessASiteOptsOut() {
         String scope = MINIMAL + "selfFence:\n  scope: lost-storage\n";
-        assertThat(read(scope).selfFence().resetsForHangs()).isFalse();
-        assertThat(read(scope + "  hangingDisks: reset\n").selfFence().resetsForHangs())
-                .isTrue();
+        assertThat(read(scope).selfFence().resetsForHangs()).isTrue();
+        assertThat(read(scope + "  hangingDisks: alert\n").selfFence().resetsForHangs())
+                .isFalse();
         assertThat(refusalOf(MINIMAL + "selfFence: {hangingDisks: reset}\n"))
                 .contains("selfFence.hangingDisks: reset needs selfFence.scope: lost-storage");
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.agent.app.AgentMain;
-import io.quorumfence.agent.app.StartException;
-import io.quorumfence.agent.process.Reload;
+import io.quorumfence.agent.daemon.Reload;
+import io.quorumfence.agent.host.StartException;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Reaction;
 import io.quorumfence.model.SelfFenceAction;
@@ -71,6 +71,17 @@ class AgentPropertiesTest {
                         .action())
                 .as("the command line's holds before it")
                 .isEqualTo(SelfFenceAction.REBOOT);
+    }
+
+    @Test
+    void anActionThereComesBeforeTheDefaultOfANewCell() throws IOException {
+        String yaml = YAML + "selfFence: {action: freeze-or-stop}\n";
+        assertThat(read(yaml, "guid=8a1c\n").config().cell().freezes()).isTrue();
+        assertThat(read(yaml, "kvm.heartbeat.fence.action=log-only\n")
+                        .config()
+                        .cell()
+                        .action())
+                .isEqualTo(SelfFenceAction.LOG_ONLY);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.quorumfence.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.model.HostId;
 import io.quorumfence.yaml.YamlSection;

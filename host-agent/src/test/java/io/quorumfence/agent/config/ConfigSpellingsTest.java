@@ -3,7 +3,6 @@ package io.quorumfence.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.SshTarget;
 import io.quorumfence.model.SelfFenceAction;

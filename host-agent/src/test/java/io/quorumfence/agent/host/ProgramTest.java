@@ -2,7 +2,7 @@ package io.quorumfence.agent.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.agent.fencing.local.Await;
 import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Files;
 import java.nio.file.Path;

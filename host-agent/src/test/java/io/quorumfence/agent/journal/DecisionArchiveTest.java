@@ -29,10 +29,11 @@ class DecisionArchiveTest {
     private long decided;
 
     /** A new agent every five days. */
-    private void run(int days, int decisionsADay) {
+    private void run(int days, int decisionsADay) throws InterruptedException {
         JournalSpec spec = new JournalSpec(directory, Map.of(), FILE_BYTES, 16, Duration.ofDays(90));
         for (int first = 0; first < days; first += 5) {
-            try (Journal journal = Journal.start(spec, new AlarmLog())) {
+            Journal journal = Journal.start(spec, new AlarmLog());
+            try (journal) {
                 for (long day = first; day < first + 5; day++) {
                     journal.observe(new LocalObservation.HookChecked("x".repeat(7_000)), day, day * DAY_MS);
                     List<JournalEvent> events = Stream.<JournalEvent>generate(
@@ -44,6 +45,8 @@ class DecisionArchiveTest {
                             .join();
                 }
             }
+            // Closing gives up after two seconds. An agent's process would then end, and its archiving with it.
+            journal.thread.join();
         }
     }
 
@@ -73,7 +76,7 @@ class DecisionArchiveTest {
     }
 
     @Test
-    void keepsNinetyDaysOfDecisionsInPlaceOfInputs() throws IOException {
+    void keepsNinetyDaysOfDecisionsInPlaceOfInputs() throws Exception {
         run(300, 10);
 
         assertThat(decisionsLeft()).isBetween(900L, 1_100L);
@@ -83,7 +86,7 @@ class DecisionArchiveTest {
     }
 
     @Test
-    void aFloodOfDecisionsLeavesAQuarterToTheInputsAndStaysWithinTheBudget() throws IOException {
+    void aFloodOfDecisionsLeavesAQuarterToTheInputsAndStaysWithinTheBudget() throws Exception {
         run(100, 40);
 
         assertThat(decisionsLeft()).isBetween(1_000L, 2_500L);
@@ -92,7 +95,7 @@ class DecisionArchiveTest {
     }
 
     @Test
-    void oldFilesGoEvenIfTheirDecisionsCannotBeKept() throws IOException {
+    void oldFilesGoEvenIfTheirDecisionsCannotBeKept() throws Exception {
         Files.createFile(directory.resolve("decisions"));
 
         run(100, 1);

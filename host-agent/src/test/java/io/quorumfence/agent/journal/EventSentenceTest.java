@@ -3,13 +3,13 @@ package io.quorumfence.agent.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.event.JournalEvent;
@@ -33,10 +33,11 @@ class EventSentenceTest {
             Map.entry(Incarnation.class, THIRD),
             Map.entry(FenceToken.class, CLAIM),
             Map.entry(StorageId.class, new StorageId("s1")),
-            Map.entry(Proof.class, new Proof(Rung.TIME, ProofLevel.HOST_GONE, "silent")),
+            Map.entry(Proof.class, new Proof(FencingMethod.TIME, ProofLevel.HOST_GONE, "silent")),
             Map.entry(
                     Permit.class,
-                    new Permit(9, "r", VM, H1, H1, THIRD, PermitStage.GRANTED, Rung.TIME, Optional.of(CLAIM), 1)),
+                    new Permit(
+                            9, "r", VM, H1, H1, THIRD, PermitStage.GRANTED, FencingMethod.TIME, Optional.of(CLAIM), 1)),
             Map.entry(List.class, List.of(VM)),
             Map.entry(String.class, "CLAIMED"),
             Map.entry(long.class, 2L),
@@ -65,11 +66,11 @@ class EventSentenceTest {
 
     @Test
     void decisionsAreTheSameInAnotherWordingButNotWithOtherFacts() {
-        JournalEvent proven = proven(Rung.TIME, "silent past T_takeover");
+        JournalEvent proven = proven(FencingMethod.TIME, "silent past T_takeover");
 
-        assertThat(Wording.isSameDecision(proven, proven(Rung.TIME, "silent past its deadline")))
+        assertThat(Wording.isSameDecision(proven, proven(FencingMethod.TIME, "silent past its deadline")))
                 .isTrue();
-        assertThat(Wording.isSameDecision(proven, proven(Rung.POWER, "silent past T_takeover")))
+        assertThat(Wording.isSameDecision(proven, proven(FencingMethod.POWER, "silent past T_takeover")))
                 .isFalse();
         assertThat(Wording.isSameDecision(
                         new JournalEvent.StartRefused(VM, "permit-exists", "text"),
@@ -79,8 +80,8 @@ class EventSentenceTest {
                 .isFalse();
     }
 
-    private static JournalEvent proven(Rung rung, String evidence) {
-        return new JournalEvent.AbsenceProven(CLAIM, H1, THIRD, new Proof(rung, ProofLevel.HOST_GONE, evidence));
+    private static JournalEvent proven(FencingMethod method, String evidence) {
+        return new JournalEvent.AbsenceProven(CLAIM, H1, THIRD, new Proof(method, ProofLevel.HOST_GONE, evidence));
     }
 
     private static JournalEvent sample(Class<?> kind, boolean flags) throws ReflectiveOperationException {

@@ -3,7 +3,7 @@ package io.quorumfence.agent.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.agent.fencing.local.Await;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.event.JournalEvent.AlertCleared;
 import io.quorumfence.model.observation.LocalObservation.Ticked;

@@ -2,8 +2,8 @@ package io.quorumfence.agent.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.effect.local.Await;
-import io.quorumfence.agent.effect.local.PidBox;
+import io.quorumfence.agent.fencing.local.Await;
+import io.quorumfence.agent.fencing.local.PidBox;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.event.JournalEvent.AlertCleared;
 import io.quorumfence.model.observation.LocalObservation.Ticked;

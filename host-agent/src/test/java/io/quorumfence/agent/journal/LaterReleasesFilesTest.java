@@ -2,7 +2,7 @@ package io.quorumfence.agent.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.cli.record.RecordCommand;
+import io.quorumfence.agent.admin.cli.record.RecordCommand;
 import io.quorumfence.testkit.Released;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

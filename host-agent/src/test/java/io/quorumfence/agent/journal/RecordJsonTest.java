@@ -26,14 +26,16 @@ class RecordJsonTest {
     @MethodSource("events")
     void everyEventComesBackAsItWas(JournalEvent event) throws JacksonException {
         JsonNode data = data(new Line.Event(event, List.of(), 1, 2));
-        assertThat(new RecordReader().next(data, JournalEvent.class)).isEqualTo(event);
+        assertThat(ValueJson.read(data, JournalEvent.class, new RepeatsJson.Earlier()))
+                .contains(event);
     }
 
     @ParameterizedTest
     @MethodSource("observations")
     void everyObservationComesBackAsItWas(Observation observation) throws JacksonException {
         JsonNode data = data(new Line.Observed(observation, List.of(), 1, 2));
-        assertThat(new RecordReader().next(data, Observation.class)).isEqualTo(observation);
+        assertThat(ValueJson.read(data, Observation.class, new RepeatsJson.Earlier()))
+                .contains(observation);
     }
 
     @Test
@@ -51,13 +53,14 @@ class RecordJsonTest {
     void aFieldOfANewerVersionIsPassedOver() throws JacksonException {
         JsonNode data =
                 Line.Json.MAPPER.readTree("{\"type\":\"AlertCleared\",\"code\":\"x\",\"since\":\"a later version\"}");
-        assertThat(new RecordReader().next(data, JournalEvent.class)).isEqualTo(new JournalEvent.AlertCleared("x"));
+        assertThat(ValueJson.read(data, JournalEvent.class, new RepeatsJson.Earlier()))
+                .contains(new JournalEvent.AlertCleared("x"));
     }
 
     @Test
     void aMissingFieldIsAnErrorThatNamesIt() throws JacksonException {
         JsonNode data = Line.Json.MAPPER.readTree("{\"type\":\"AlertRaised\",\"code\":\"x\"}");
-        assertThatThrownBy(() -> new RecordReader().next(data, JournalEvent.class))
+        assertThatThrownBy(() -> ValueJson.read(data, JournalEvent.class, new RepeatsJson.Earlier()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("AlertRaised.text");
     }
@@ -65,8 +68,8 @@ class RecordJsonTest {
     @Test
     void aTypeOfANewerVersionIsKnownAsSuch() throws JacksonException {
         JsonNode data = Line.Json.MAPPER.readTree("{\"type\":\"MoonSeen\"}");
-        assertThatThrownBy(() -> new RecordReader().next(data, JournalEvent.class))
-                .isInstanceOf(RecordReader.UnknownName.class);
+        assertThat(ValueJson.read(data, JournalEvent.class, new RepeatsJson.Earlier()))
+                .isEmpty();
     }
 
     static Stream<Object> events() {

@@ -3,12 +3,12 @@ package io.quorumfence.agent.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.IoResult;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
@@ -60,7 +60,7 @@ class RepeatsTest {
                     host,
                     new Incarnation(1, new UUID(2, 2)),
                     PermitStage.REDEEMED,
-                    Rung.HOST_SAYS,
+                    FencingMethod.HOST_SAYS,
                     Optional.empty(),
                     0));
         }

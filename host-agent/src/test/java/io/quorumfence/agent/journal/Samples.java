@@ -1,17 +1,18 @@
 package io.quorumfence.agent.journal;
 
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.record.Ballot;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -35,8 +36,9 @@ final class Samples {
                 .flatMap(type -> type.isRecord() ? Stream.of(of(type)) : ofAll(type));
     }
 
-    static Object of(Type type) {
-        Class<?> raw = RecordWriter.rawClass(type);
+    static Object of(Type generic) {
+        JavaType type = TypeFactory.defaultInstance().constructType(generic);
+        Class<?> raw = type.getRawClass();
         if (raw == Claim.class) {
             return claim();
         }
@@ -45,16 +47,16 @@ final class Samples {
             return new BallotBlock(record, new Ballot(3, 1), new Ballot(2, 0), Optional.of(record));
         }
         if (raw == Optional.class) {
-            return Optional.of(of(argument(type, 0)));
+            return Optional.of(of(type.containedType(0)));
         }
         if (raw == List.class) {
-            return List.of(of(argument(type, 0)));
+            return List.of(of(type.containedType(0)));
         }
         if (raw == Set.class) {
-            return Set.of(of(argument(type, 0)));
+            return Set.of(of(type.containedType(0)));
         }
         if (raw == Map.class) {
-            return Map.of(of(argument(type, 0)), of(argument(type, 1)));
+            return Map.of(of(type.containedType(0)), of(type.containedType(1)));
         }
         if (raw.isRecord()) {
             return record(raw, type);
@@ -87,17 +89,23 @@ final class Samples {
         return "h-\"1\"";
     }
 
-    private static Object record(Class<?> raw, Type type) {
-        if (raw.getRecordComponents().length == 1
-                && raw.getRecordComponents()[0].getType() == String.class
-                && RecordShape.of(raw).isId()) {
-            return RecordShape.of(raw).make("h-1");
-        }
+    private static Object record(Class<?> raw, JavaType type) {
         List<Object> values = new ArrayList<>();
+        List<Class<?>> types = new ArrayList<>();
         for (RecordComponent component : raw.getRecordComponents()) {
-            values.add(of(RecordShape.resolved(component.getGenericType(), type)));
+            boolean isName = component.getName().equals("value") && component.getType() == String.class;
+            values.add(
+                    isName
+                            ? "h-1"
+                            : of(TypeFactory.defaultInstance()
+                                    .resolveMemberType(component.getGenericType(), type.getBindings())));
+            types.add(component.getType());
         }
-        return RecordShape.of(raw).make(values.toArray());
+        try {
+            return raw.getConstructor(types.toArray(Class<?>[]::new)).newInstance(values.toArray());
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("no sample of " + raw, e);
+        }
     }
 
     private static Claim claim() {
@@ -108,10 +116,6 @@ final class Samples {
                 new HostId("h1"),
                 new Incarnation(4, ID),
                 ClaimStage.PROVEN,
-                Optional.of(new Proof(Rung.SIBLING_SSH, ProofLevel.VMS_GONE, "evidence")));
-    }
-
-    private static Type argument(Type type, int index) {
-        return ((ParameterizedType) type).getActualTypeArguments()[index];
+                Optional.of(new Proof(FencingMethod.SIBLING_SSH, ProofLevel.VMS_GONE, "evidence")));
     }
 }

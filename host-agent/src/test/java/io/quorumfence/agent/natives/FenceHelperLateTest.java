@@ -99,6 +99,38 @@ class FenceHelperLateTest {
     }
 
     @Test
+    void aCachedDiskOnASharedFileSystemIsFlushed() throws Exception {
+        String other = FenceHost.newVm();
+        Process cached = host.vm("-uuid", other, "--cached", storage.file().toString());
+        Litter.await("it has opened its disk", () -> hasOpen(cached.pid(), storage.file()));
+        assertThat(host.fence(other).verdict()).isEqualTo("confirmedDead");
+        assertThat(host.run().resolve("late")).isEmptyDirectory();
+    }
+
+    /** Every UEFI guest has such a file, and no other host reads it. */
+    @Test
+    void aCachedLocalFileIsNotWaitedFor(@TempDir(factory = OnADisk.class) Path local) throws Exception {
+        Path variables = Files.createFile(local.resolve("vars"));
+        String other = FenceHost.newVm();
+        Process cached = host.vm("-uuid", other, "--cached", variables.toString());
+        Litter.await("it has opened its file", () -> hasOpen(cached.pid(), variables));
+        assertThat(host.fence(other).verdict()).isEqualTo("confirmedDead");
+        assertThat(host.run().resolve("late")).doesNotExist();
+    }
+
+    @Test
+    void followsOnlyTheProcessThatWasNamed() throws Exception {
+        assertThat(host.refused("", "--follow", vm).code()).isEqualTo(64);
+        assertThat(host.refused("", "--follow").code()).isEqualTo(64);
+        String earlier = vm + "." + qemu.pid() + ".1";
+        assertThat(host.refused("", "--follow", earlier, note(vm, qemu)).code()).isZero();
+        Path followed = host.run().resolve("late").resolve(note(vm, qemu) + ".cached");
+        Litter.await("it is followed", () -> notes().equals(List.of(followed)));
+        qemu.destroyForcibly();
+        Litter.await("the follower has ended", () -> notes().isEmpty());
+    }
+
+    @Test
     void anIoUringOutlivesItsProcessOnAnyStorage() throws Exception {
         String other = FenceHost.newVm();
         String disk = storage.file().toString();

@@ -136,7 +136,7 @@ class FenceHelperTest {
     }
 
     @Test
-    void believesNoNoteThatOthersMayWriteOrThatIsOfAnotherLife() throws Exception {
+    void believesNoNoteThatOthersMayWriteOrThatIsOfAnotherIncarnation() throws Exception {
         host.vm("-uuid", vm);
         host.fence(vm);
         Path note = host.run().resolve("found");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorumfence.agent.probe.clock.RawClock;
+import io.quorumfence.agent.host.clock.RawClock;
 import io.quorumfence.testkit.ProcessTableLock;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -166,7 +166,7 @@ class KeeperHandoverTest {
     }
 
     @Test
-    void aLatchIsInherited() throws Exception {
+    void aLeaseExpiryIsInherited() throws Exception {
         Process old = run.start("fifo");
         KeeperPage page = run.page();
         page.arm(7, page.now());

@@ -34,6 +34,8 @@ final class KeeperPage {
     static final int HANDOVERS = 152;
     static final int IDENTITY = 160;
     static final int LEAD = 208;
+    static final int IDLE_REQUEST = 216;
+    static final int TESTED_UNTIL = 224;
 
     static final long NO_EXPIRY = Long.MAX_VALUE;
     static final long OPEN = 1;
@@ -41,6 +43,7 @@ final class KeeperPage {
     static final long ZERO_LATCHED = 4;
     static final long NOWAYOUT = 8;
     static final long LEADS = 16;
+    static final long IDLE = 32;
 
     private static final VarHandle WORD = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 

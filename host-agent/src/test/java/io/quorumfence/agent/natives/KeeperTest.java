@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rule: feed while now < expiry, latch for good afterwards. */
 @Timeout(60)
@@ -56,6 +58,25 @@ class KeeperTest {
         assertThat(page.get(KeeperPage.KIND)).isEqualTo(2);
         assertThat(page.get(FLAGS)).isEqualTo(OPEN | KeeperPage.DISARM | KeeperPage.LEADS);
         Litter.await("each feed is a byte", () -> watchdog.bytes() >= 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {KeeperPage.IDLE_REQUEST, KeeperPage.EXPIRY, KeeperPage.TESTED_UNTIL})
+    void idlesOnRequestUntilSomebodyNeedsTheWatchdog(int word) throws Exception {
+        FifoWatchdog watchdog = FifoWatchdog.read(litter, dir.resolve("fifo"));
+        run.start("fifo");
+        KeeperPage page = run.page();
+        page.awaitFeeds(1);
+
+        page.set(KeeperPage.IDLE_REQUEST, 1);
+        Litter.await("the last byte disarms", () -> watchdog.last() == 'V');
+        page.awaitTicks(3);
+        assertThat(watchdog.last()).isEqualTo('V');
+        assertThat(page.get(FLAGS) & (OPEN | KeeperPage.IDLE)).isEqualTo(KeeperPage.IDLE);
+
+        page.set(word, page.now() + FAR);
+        page.awaitFeeds(2);
+        assertThat(page.get(FLAGS) & (OPEN | KeeperPage.IDLE)).isEqualTo(OPEN);
     }
 
     @Test
@@ -209,7 +230,7 @@ class KeeperTest {
     }
 
     @Test
-    void keepsTheLatchOverItsOwnRestart() throws Exception {
+    void keepsTheLeaseExpiryOverItsOwnRestart() throws Exception {
         FifoWatchdog.read(litter, dir.resolve("fifo"));
         Process first = run.start("fifo");
         KeeperPage page = run.page();

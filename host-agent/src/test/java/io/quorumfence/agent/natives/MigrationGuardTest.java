@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MigrationGuardTest {
     private static final String VM = "5f000000-0000-4000-8000-000000000001";
     private static final String DESTINATION = "127.0.0.1";
-    private static final String SCRIPT =
-            "src/main/resources/io/quorumfence/agent/recovery/migration/migration-guard.sh";
+    private static final String SCRIPT = "src/main/resources/io/quorumfence/agent/vm/migration/migration-guard.sh";
 
     /** Prints the port on which it listens. Then it connects to each address that it reads, or accepts a client. */
     private static final String QEMU = """

@@ -1,10 +1,10 @@
 package io.quorumfence.agent.natives;
 
-import static io.quorumfence.agent.natives.LaneClient.BLOCK;
+import static io.quorumfence.agent.natives.WorkerClient.BLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
-import io.quorumfence.agent.natives.LaneClient.Step;
+import io.quorumfence.agent.natives.WorkerClient.Step;
 import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -100,7 +100,7 @@ class OldKernelTest {
     }
 
     @Test
-    void aLaneWritesOnlyThroughTheRootOfItsMount() throws Exception {
+    void aWorkerWritesOnlyThroughTheRootOfItsMount() throws Exception {
         Facility.NAMESPACES.require();
         Path source = dir.resolve("source");
         Files.createDirectories(source.resolve("below"));
@@ -120,9 +120,9 @@ class OldKernelTest {
 
     private int write(Path mount, Path file) throws Exception {
         Path lock = Files.createTempFile(dir, "lane", ".lock");
-        List<String> lane = List.of(
+        List<String> worker = List.of(
                 NativePrograms.path("qf-lane"), "--storage=s1", "--path=" + file, "--mount=" + mount, "--lock=" + lock);
-        return new LaneClient(litter.start(on(LINUX_4_19, lane)))
+        return new WorkerClient(litter.start(on(LINUX_4_19, worker)))
                 .ask(1, Step.write(0, 'A', BLOCK))
                 .error();
     }

@@ -2,7 +2,7 @@ package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.probe.clock.RawClock;
+import io.quorumfence.agent.host.clock.RawClock;
 import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.quorumfence.lab.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.lab.ground.Ground;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -15,7 +16,7 @@ public final class CoordinatorApi {
     private final JsonHttp http;
 
     public CoordinatorApi(Ground ground, int number) {
-        this.http = new JsonHttp(ground.coordinator(number), null);
+        this.http = new JsonHttp(ground.coordinator(number), null, ground.token(Role.OPERATE));
     }
 
     /** A start request. Lists and texts that are empty are left out. */

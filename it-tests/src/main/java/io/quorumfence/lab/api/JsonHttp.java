@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,14 @@ final class JsonHttp {
 
     private final HttpClient client;
     private final String base;
+    private final Optional<String> token;
 
     JsonHttp(URI base, @Nullable SSLContext tls) {
+        this(base, tls, Optional.empty());
+    }
+
+    JsonHttp(URI base, @Nullable SSLContext tls, Optional<String> token) {
+        this.token = token;
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(2));
         if (tls != null) {
@@ -30,15 +37,13 @@ final class JsonHttp {
     }
 
     Answer get(String path, Duration limit) {
-        return send(HttpRequest.newBuilder(URI.create(base + path)).GET().timeout(limit));
+        return send(request(path).GET().timeout(limit));
     }
 
     /** A body that is no JSON; empty when none came. */
     String text(String path, Duration limit) {
         try {
-            HttpRequest request = HttpRequest.newBuilder(URI.create(base + path))
-                    .timeout(limit)
-                    .build();
+            HttpRequest request = request(path).timeout(limit).build();
             return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
         } catch (IOException e) {
             return "";
@@ -49,15 +54,21 @@ final class JsonHttp {
     }
 
     Answer delete(String path, Duration limit) {
-        return send(HttpRequest.newBuilder(URI.create(base + path)).DELETE().timeout(limit));
+        return send(request(path).DELETE().timeout(limit));
     }
 
     Answer post(String path, Map<String, Object> body, Duration limit) {
         String text = JSON.valueToTree(body).toString();
-        return send(HttpRequest.newBuilder(URI.create(base + path))
+        return send(request(path)
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(text))
                 .timeout(limit));
+    }
+
+    private HttpRequest.Builder request(String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path));
+        token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
+        return request;
     }
 
     private Answer send(HttpRequest.Builder request) {

@@ -2,7 +2,7 @@ package io.quorumfence.lab.cell;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorumfence.check.Evidence;
-import io.quorumfence.check.Evidence.Sight;
+import io.quorumfence.check.Evidence.HostSeen;
 import io.quorumfence.check.Evidence.View;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Durations;
@@ -122,16 +122,16 @@ public final class LiveCell implements AutoCloseable {
                 .filter(view -> view.phase().equals("JOINED") && view.leaseLive())
                 .filter(view -> plan().founders().stream()
                         .filter(other -> !other.equals(host))
-                        .allMatch(other -> view.sights().stream().anyMatch(sight -> sees(sight, other))))
+                        .allMatch(other -> view.sights().stream().anyMatch(seen -> sees(seen, other))))
                 .isPresent();
     }
 
-    private boolean sees(Sight sight, String other) {
+    private boolean sees(HostSeen view, String other) {
         long limit = plan().deadlineMs(other, "suspect");
-        return sight.host().equals(other)
-                && !sight.suspected()
-                && isFresh(sight.storageAgeMs(), limit)
-                && isFresh(sight.networkAgeMs(), limit);
+        return view.host().equals(other)
+                && !view.suspected()
+                && isFresh(view.storageAgeMs(), limit)
+                && isFresh(view.networkAgeMs(), limit);
     }
 
     private static boolean isFresh(long ageMs, long limitMs) {

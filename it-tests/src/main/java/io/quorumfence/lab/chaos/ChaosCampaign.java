@@ -56,7 +56,7 @@ public record ChaosCampaign(long seed, int hosts, int minutes, boolean freeze) i
                 vm-disks: %s
                 settings:
                   hook: {mode: enforce}
-                  selfFence: {action: %s, scope: lost-storage, lostAfter: 10s}
+                  selfFence: {action: %s, scope: lost-storage, lostAfter: 10s, hangingDisks: alert}
                   health: {command: [/bin/sh, -c, "test -e /run/check && . /run/check || echo ok"]}
                 vms: [%s]
                 steps:

@@ -1,7 +1,7 @@
 package io.quorumfence.lab.demo;
 
 import io.quorumfence.check.Evidence.Decision;
-import io.quorumfence.check.Evidence.Sight;
+import io.quorumfence.check.Evidence.HostSeen;
 import io.quorumfence.check.Evidence.View;
 import io.quorumfence.check.Finding;
 import io.quorumfence.lab.cell.LiveCell;
@@ -189,14 +189,14 @@ public final class Demo {
         screen.line("  age of each host's last heartbeat, on storage / on the network");
         for (String observer : cell.hosts()) {
             StringBuilder row = new StringBuilder("    " + observer + " sees ");
-            cell.view(observer).map(View::sights).orElse(List.of()).forEach(sight -> row.append(cellOf(sight)));
+            cell.view(observer).map(View::sights).orElse(List.of()).forEach(view -> row.append(cellOf(view)));
             screen.line(row.toString());
         }
     }
 
-    private static String cellOf(Sight sight) {
-        String ages = age(sight.storageAgeMs()) + " / " + age(sight.networkAgeMs());
-        return String.format(Locale.ROOT, " %s %-15s%s", sight.host(), ages, sight.suspected() ? "suspected " : "");
+    private static String cellOf(HostSeen view) {
+        String ages = age(view.storageAgeMs()) + " / " + age(view.networkAgeMs());
+        return String.format(Locale.ROOT, " %s %-15s%s", view.host(), ages, view.suspected() ? "suspected " : "");
     }
 
     private static String age(long ms) {
@@ -206,7 +206,7 @@ public final class Demo {
     private static boolean nobodySuspects(DemoCell cell) {
         return cell.hosts().stream()
                 .allMatch(host -> cell.view(host)
-                        .filter(view -> view.sights().stream().noneMatch(Sight::suspected))
+                        .filter(view -> view.sights().stream().noneMatch(HostSeen::suspected))
                         .isPresent());
     }
 

@@ -179,7 +179,7 @@ public final class Box implements Ground.Host {
         write(control().resolve("agent-after"), span.toSeconds() + "\n");
     }
 
-    /** Sends a signal (a name without SIG) to the agent. Nothing happens to its keeper and lanes. */
+    /** Sends a signal (a name without SIG) to the agent. Nothing happens to its keeper and workers. */
     public void signalAgent(String signal) {
         String pid = read(control().resolve("agent.pid")).strip();
         inside("kill", "-" + signal.toUpperCase(Locale.ROOT), pid).check(name + ": cannot signal the agent");

@@ -25,6 +25,9 @@ public final class Coordinators {
     /** Its machine, its process, and the port by which the lab asks it. */
     void boot(int number) {
         attach(number);
+        if (lab.plan().has(LabPlan.Option.TOKENS) && lab.plan().coordinators() > 1) {
+            introduce(number);
+        }
         spawn(number, lab.firstBuild(), List.of());
         lab.relay(home(number).resolve("relay.port"), machine(number), "127.0.0.1:8080");
     }
@@ -41,8 +44,13 @@ public final class Coordinators {
 
     /** Restarts it as it was booted, but with a list of the others, and open to them. */
     public void link(int number) {
-        Path config = home(number).resolve("coordinator.yaml");
         kill(number);
+        introduce(number);
+        spawn(number, lab.firstBuild(), List.of());
+    }
+
+    private void introduce(int number) {
+        Path config = home(number).resolve("coordinator.yaml");
         try {
             Files.writeString(config, Files.readString(config).replace("127.0.0.1", "0.0.0.0"));
             Files.write(
@@ -53,7 +61,6 @@ public final class Coordinators {
         } catch (IOException e) {
             throw new LabException("cannot configure " + name(number) + ": " + e.getMessage(), e);
         }
-        spawn(number, lab.firstBuild(), List.of());
     }
 
     /**
@@ -81,8 +88,11 @@ public final class Coordinators {
         words.addAll(Namespaces.network(machine(number)));
         Path config = home(number).resolve("coordinator.yaml");
         try {
-            String text = Files.readString(config).replace(AgentFiles.OPEN_API, "");
-            Files.writeString(config, build.released() ? text : text + AgentFiles.OPEN_API);
+            String access = lab.plan().has(LabPlan.Option.TOKENS)
+                    ? "access: {tokens: \"" + LabTokens.hashes(lab.dir()) + "\"}\n"
+                    : AgentFiles.OPEN_API;
+            String text = Files.readString(config).replace(access, "");
+            Files.writeString(config, build.released() ? text : text + access);
         } catch (IOException e) {
             throw new LabException("cannot configure " + name(number) + ": " + e.getMessage(), e);
         }

@@ -7,15 +7,15 @@ import java.util.stream.Stream;
 /** How far a coordinator has come with a start request when it dies, and the method that it enters just then. */
 public enum DeathPoint {
     /** The request is known to its memory alone. */
-    OPENED("shell.HistoryFeed", "decided", ""),
+    OPENED("history.History", "decided", ""),
     /** Absence is shown; no agent was asked for the permit yet. */
-    PERMIT_WANTED("agents.HttpAgentCalls", "permit", ""),
+    PERMIT_WANTED("cell.AgentCalls", "permit", ""),
     /** The permit stands in the record; the coordinator has not looked at the answer yet. */
-    PERMIT_GIVEN("core.Grants", "answered", ""),
+    PERMIT_GIVEN("gate.core.Grants", "answered", ""),
     /** It has decided ALLOW; neither caller nor history know. */
     DECIDED("api.DecisionReply", "toAsk", ""),
     /** The caller has its ALLOW; the history does not. */
-    ANSWERED("render.VerdictJson", "permit", "qf-history");
+    ANSWERED("gate.VerdictJson", "permit", "qf-history");
 
     private final String type;
     private final String method;

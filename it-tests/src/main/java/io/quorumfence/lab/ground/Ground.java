@@ -1,8 +1,10 @@
 package io.quorumfence.lab.ground;
 
+import io.quorumfence.coordinator.access.Role;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a cell stands on: boxes, or groups of plain processes. This is what observers, callers and the demo need
@@ -21,6 +23,11 @@ public interface Ground extends AutoCloseable {
 
     /** Where a coordinator's REST API is. */
     URI coordinator(int number);
+
+    /** A token for the coordinators; empty if they ask for none. */
+    default Optional<String> token(Role role) {
+        return Optional.empty();
+    }
 
     /** Holds ca.pem, coordinator-lab.pem and coordinator-lab.key: the lab's own identity towards agents. */
     Path tlsDir();

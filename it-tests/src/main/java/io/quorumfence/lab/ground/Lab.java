@@ -1,5 +1,6 @@
 package io.quorumfence.lab.ground;
 
+import io.quorumfence.coordinator.access.Role;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -251,6 +252,11 @@ public final class Lab implements Ground {
     public URI coordinator(int number) {
         return URI.create(
                 "http://127.0.0.1:" + port(dir.resolve("coord" + number).resolve("relay.port")));
+    }
+
+    @Override
+    public Optional<String> token(Role role) {
+        return plan.has(LabPlan.Option.TOKENS) ? Optional.of(LabTokens.secret(dir, role)) : Optional.empty();
     }
 
     @Override

@@ -140,6 +140,9 @@ public final class LabBoot {
     }
 
     private void startCoordinators(Lab lab) {
+        if (plan.has(LabPlan.Option.TOKENS)) {
+            LabTokens.create(dir);
+        }
         for (int n = 1; n <= plan.coordinators(); n++) {
             lab.coordinators().boot(n);
         }

@@ -60,7 +60,9 @@ public record LabPlan(
         /** Guests rewrite their memory, which must survive a migration. Has no effect on RBD or NFS disks. */
         BUSY_GUESTS,
         /** With {@link #RBD_DISKS}: VMs have ZStack's Ceph user and its second monitor. */
-        ZSTACK
+        ZSTACK,
+        /** The coordinators require tokens and share their history, as after {@code qf cell init}. */
+        TOKENS
     }
 
     /** Every VM has the UUID that the lab gives it. */

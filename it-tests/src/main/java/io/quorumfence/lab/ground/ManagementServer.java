@@ -1,5 +1,6 @@
 package io.quorumfence.lab.ground;
 
+import io.quorumfence.coordinator.access.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +97,9 @@ public final class ManagementServer {
         List<String> words = new ArrayList<>(Namespaces.network(lab.dir().resolve("coord" + coordinator + ".pid")));
         words.add("env");
         CLIENT_SETTINGS.forEach(name -> words.add("--unset=" + name));
+        if (lab.plan().has(LabPlan.Option.TOKENS)) {
+            words.add("QF_TOKEN_FILE=" + LabTokens.file(lab.dir(), Role.OPERATE));
+        }
         return words;
     }
 }

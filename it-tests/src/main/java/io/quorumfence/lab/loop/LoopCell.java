@@ -16,10 +16,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A cell of plain processes on this machine. Real are the agents, their lanes and keepers, the coordinator and all that
- * passes between them; stand-ins are the hosts (a process group, without a kernel of its own), the VMs (qf-loopvm), the
- * watchdogs (they kill the group), the storages (files) and the management network ({@link PlaneRelay}). All hosts
- * share the kernel's boot id, so a host of this cell is never powered on again: another boot could not be told.
+ * A cell of plain processes on this machine. Real are the agents, their workers and keepers, the coordinator and all
+ * that passes between them; stand-ins are the hosts (a process group, without a kernel of its own), the VMs
+ * (qf-loopvm), the watchdogs (they kill the group), the storages (files) and the management network ({@link
+ * PlaneRelay}). All hosts share the kernel's boot id, so a host of this cell is never powered on again: another boot
+ * could not be told.
  */
 public final class LoopCell implements Ground {
     /** How the program of a VM's process begins, whichever host's it is. */

@@ -46,6 +46,8 @@ public final class WatchdogTrials implements AutoCloseable {
             new Trial("expired-lease-resets", WatchdogTrials::expires),
             new Trial("orderly-stop-disarms", WatchdogTrials::stops),
             new Trial("nowayout-is-never-stopped", WatchdogTrials::hasNoWayOut),
+            new Trial("idle-watchdog-resets-nothing", machine -> idles(machine, "", "inactive 2")),
+            new Trial("idle-nowayout-has-its-longest-timeout", machine -> idles(machine, " nowayout=1", "active 2046")),
             new Trial("killed-keeper-resets", WatchdogTrials::isKilled),
             new Trial("late-feed-and-kill-take-three-timeouts", WatchdogTrials::isKilledAfterALateFeed),
             new Trial("lead-resets-at-the-expiry", WatchdogTrials::leads),
@@ -145,6 +147,23 @@ public final class WatchdogTrials implements AutoCloseable {
         lives(machine);
         same("sysfs", machine.check("cat /sys/class/watchdog/watchdog0/state"), "active");
         machine.check("kill -9 $(word 16)");
+        bites(machine, PROMISED);
+    }
+
+    /** @param idle the device's state and timeout meanwhile */
+    private static void idles(Machine machine, String options, String idle) {
+        String show = "sleep 1; echo $(cat /sys/class/watchdog/watchdog0/state /sys/class/watchdog/watchdog0/timeout)";
+        machine.check(DEVICE + options);
+        machine.check("keeper");
+        same("while it idles", machine.check("store 216 1; " + show), idle);
+        same("after an upgrade", machine.check("keeper --take-over >/dev/null; " + show), idle);
+        machine.check("kill -STOP $(word 16)");
+        lives(machine);
+        machine.check("kill -CONT $(word 16)");
+        same("without the request", machine.check("store 216 0; " + show), "active 2");
+        same("while it idles again", machine.check("store 216 1; " + show), idle);
+        same("under a lease", machine.check(FAR + "; " + show), "active 2");
+        machine.check("kill -STOP $(word 16)");
         bites(machine, PROMISED);
     }
 

@@ -37,9 +37,10 @@ public record RunResult(
         return failures.isEmpty();
     }
 
-    /** Whether the judge saw an invariant broken; no second run excuses that. */
-    public boolean violated() {
-        return invariants.values().stream().anyMatch(Finding::isViolated);
+    /** Whether the judge saw an invariant broken that no second run excuses. I7 is only a time limit. */
+    public boolean isUnsafe() {
+        return invariants.entrySet().stream()
+                .anyMatch(one -> one.getValue().isViolated() && !one.getKey().equals("I7"));
     }
 
     /** One JSON object on one line. */

@@ -3,7 +3,7 @@ package io.quorumfence.lab.scenario;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorumfence.check.Evidence.ClaimSeen;
-import io.quorumfence.check.Evidence.Sight;
+import io.quorumfence.check.Evidence.HostSeen;
 import io.quorumfence.check.Evidence.View;
 import io.quorumfence.lab.watch.StatusWatch;
 import java.io.IOException;
@@ -58,8 +58,8 @@ final class Conditions {
         all.put("armed", (value, cast) -> ofHost(value, cast, "%s's watchdog is armed", Conditions::isArmed));
         CephVerbs.addConditions(all);
         all.put("phase", Conditions::phase);
-        all.put("suspects", (value, cast) -> sight(value, cast, "suspects", Sight::suspected));
-        all.put("sees", (value, cast) -> sight(value, cast, "sees", sight -> !sight.suspected()));
+        all.put("suspects", (value, cast) -> view(value, cast, "suspects", HostSeen::suspected));
+        all.put("sees", (value, cast) -> view(value, cast, "sees", view -> !view.suspected()));
         all.put("claim", Conditions::claim);
         all.put("no-claim", Conditions::noClaim);
         all.put("alert", Conditions::alert);
@@ -173,7 +173,7 @@ final class Conditions {
                                 .isPresent()));
     }
 
-    private static Condition sight(Yaml value, Cast cast, String verb, Predicate<Sight> test) {
+    private static Condition view(Yaml value, Cast cast, String verb, Predicate<HostSeen> test) {
         Keys keys = value.keys(verb);
         List<String> observers = cast.hosts(keys.need("host"));
         List<String> others = cast.hosts(keys.need("of"));
@@ -183,8 +183,8 @@ final class Conditions {
                 stage -> observers.stream()
                         .allMatch(observer -> agents(stage).view(observer).stream()
                                         .flatMap(view -> view.sights().stream())
-                                        .filter(sight -> others.contains(sight.host())
-                                                && !sight.host().equals(observer))
+                                        .filter(seen -> others.contains(seen.host())
+                                                && !seen.host().equals(observer))
                                         .filter(test)
                                         .count()
                                 == others.stream()
@@ -196,14 +196,14 @@ final class Conditions {
         Keys keys = value.keys("claim");
         String suspect = cast.host(keys.need("suspect"));
         String stageName = keys.need("stage").oneOf(STAGES);
-        String rung = keys.text("rung", "");
+        String method = keys.text("rung", "");
         keys.end();
         return new Condition(
-                "a claim on " + suspect + " is " + stageName + (rung.isEmpty() ? "" : " by " + rung),
+                "a claim on " + suspect + " is " + stageName + (method.isEmpty() ? "" : " by " + method),
                 stage -> claims(stage).stream()
                         .anyMatch(claim -> claim.suspect().equals(suspect)
                                 && claim.stage().equals(stageName)
-                                && (rung.isEmpty() || claim.rung().equals(rung))));
+                                && (method.isEmpty() || claim.rung().equals(method))));
     }
 
     private static Condition noClaim(Yaml value, Cast cast) {

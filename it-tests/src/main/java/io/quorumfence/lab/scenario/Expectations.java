@@ -153,14 +153,14 @@ final class Expectations {
         });
         keys.find("rung")
                 .ifPresent(value -> check("rung", outcome -> {
-                    List<String> rungs = outcome.claims().stream()
+                    List<String> methods = outcome.claims().stream()
                             .filter(ClaimSeen::isProven)
                             .map(ClaimSeen::rung)
                             .toList();
                     List<String> wanted = value.texts();
                     return unless(
-                            !rungs.isEmpty() && wanted.containsAll(rungs),
-                            "proofs came by " + rungs + ", expected " + wanted);
+                            !methods.isEmpty() && wanted.containsAll(methods),
+                            "proofs came by " + methods + ", expected " + wanted);
                 }));
         keys.find("tokens").ifPresent(value -> {
             int wanted = value.number();

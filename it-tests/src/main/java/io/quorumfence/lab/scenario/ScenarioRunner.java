@@ -56,7 +56,7 @@ public final class ScenarioRunner {
      *
      * @param folders scenario folders, or folders of such
      * @param tier {@code ci} and {@code extended} run only that tier; {@code nightly} and the empty text run all
-     * @param again whether a run that failed is played once more; one with a violated invariant never is
+     * @param again whether a run that failed is played once more, unless it was {@link RunResult#isUnsafe unsafe}
      * @return whether all passed, at the second try where there was one
      */
     public boolean run(List<Path> folders, String tier, int repeat, boolean again, Consumer<RunResult> done) {
@@ -92,7 +92,7 @@ public final class ScenarioRunner {
         Queue<RunResult> results = new ConcurrentLinkedQueue<>();
         share(plays, jobs, next -> {
             RunResult result = play(next, jobs > 1, done);
-            if (again && !result.passed() && !result.violated()) {
+            if (again && !result.passed() && !result.isUnsafe()) {
                 secondTries.add(secondTry(next));
             } else {
                 results.add(result);

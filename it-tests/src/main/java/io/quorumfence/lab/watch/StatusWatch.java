@@ -2,7 +2,7 @@ package io.quorumfence.lab.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorumfence.check.Evidence.ClaimSeen;
-import io.quorumfence.check.Evidence.Sight;
+import io.quorumfence.check.Evidence.HostSeen;
 import io.quorumfence.check.Evidence.View;
 import io.quorumfence.lab.api.AgentApi;
 import io.quorumfence.lab.ground.Ground;
@@ -76,13 +76,13 @@ public final class StatusWatch implements AutoCloseable {
         if (before != null && before.leaseLive() && !view.leaseLive()) {
             note(view, "agent", host + "'s lease ended", "");
         }
-        for (Sight sight : view.sights()) {
+        for (HostSeen seen : view.sights()) {
             boolean was = before != null
-                    && before.sights().stream().anyMatch(old -> old.host().equals(sight.host()) && old.suspected());
-            if (sight.suspected() && !was) {
-                note(view, "suspect", host + " suspects " + sight.host(), ages(sight));
-            } else if (!sight.suspected() && was) {
-                note(view, "suspect", host + " no longer suspects " + sight.host(), ages(sight));
+                    && before.sights().stream().anyMatch(old -> old.host().equals(seen.host()) && old.suspected());
+            if (seen.suspected() && !was) {
+                note(view, "suspect", host + " suspects " + seen.host(), ages(seen));
+            } else if (!seen.suspected() && was) {
+                note(view, "suspect", host + " no longer suspects " + seen.host(), ages(seen));
             }
         }
         for (ClaimSeen claim : view.claims()) {
@@ -103,8 +103,8 @@ public final class StatusWatch implements AutoCloseable {
         }
     }
 
-    private static String ages(Sight sight) {
-        return "storage age " + sight.storageAgeMs() + " ms, network age " + sight.networkAgeMs() + " ms";
+    private static String ages(HostSeen view) {
+        return "storage age " + view.storageAgeMs() + " ms, network age " + view.networkAgeMs() + " ms";
     }
 
     private void note(View view, String kind, String event, String detail) {

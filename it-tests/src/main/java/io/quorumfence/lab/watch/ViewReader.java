@@ -2,8 +2,8 @@ package io.quorumfence.lab.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorumfence.check.Evidence.ClaimSeen;
+import io.quorumfence.check.Evidence.HostSeen;
 import io.quorumfence.check.Evidence.PermitSeen;
-import io.quorumfence.check.Evidence.Sight;
 import io.quorumfence.check.Evidence.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +24,8 @@ final class ViewReader {
                 renewalAge(status.path("lease")),
                 status.path("lease").path("firstRenewalAgeMs").asLong(-1),
                 status.path("terms").path("action").asText(""),
-                list(status.path("hosts"), ViewReader::sight).stream()
-                        .filter(sight -> !sight.host().equals(host))
+                list(status.path("hosts"), ViewReader::view).stream()
+                        .filter(view -> !view.host().equals(host))
                         .toList(),
                 record.path("version").asLong(),
                 list(record.path("claims"), ViewReader::claim),
@@ -39,8 +39,8 @@ final class ViewReader {
         return storage < 0 ? network : network < 0 ? storage : Math.min(storage, network);
     }
 
-    private static Sight sight(JsonNode host) {
-        return new Sight(
+    private static HostSeen view(JsonNode host) {
+        return new HostSeen(
                 host.path("host").asText(""),
                 host.path("counter").asLong(),
                 host.path("storageAgeMs").asLong(-1),

@@ -240,7 +240,7 @@ final class Rest {
                 vm + " does not run",
                 2 * budgetNs + RECOVERY_WAITS_NS + automatic.guests.orderWaitNs(vm),
                 () -> obstacles.ofVm(vm, last).or(() -> automatic.obstacle(vm, obstacles.destinations())),
-                () -> ": " + automatic.outlook(vm));
+                () -> ": " + automatic.status(vm));
     }
 
     private boolean runs(VmId vm) {
@@ -254,7 +254,7 @@ final class Rest {
             SimHost destination = cell.host(permit.destination());
             return !cell.oracle.fates.isUsed(permit)
                     && destination.holdsLease()
-                    && permit.destinationIncarnation().equals(destination.tmpfs.life);
+                    && permit.destinationIncarnation().equals(destination.tmpfs.incarnation);
         });
     }
 }

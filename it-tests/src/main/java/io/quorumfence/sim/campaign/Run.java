@@ -50,6 +50,9 @@ public final class Run {
     private final Rest rest;
     private boolean endsWithQuorum;
 
+    /** Called at each look. It must only read, so that the run stays the same. */
+    public Runnable observer = () -> {};
+
     /**
      * How it went.
      *
@@ -320,6 +323,7 @@ public final class Run {
         cell.time.after(LOOK_NS, () -> {
             cell.oracle.look();
             rest.look();
+            observer.run();
             look();
         });
     }

@@ -45,7 +45,7 @@ public final class Summary {
         falseFences += result.falseFences();
         fingerprint += result.fingerprint() * (2 * result.seed() + 1);
         permitNs.addAll(result.permitNs());
-        result.proofs().forEach((rung, number) -> proofs.merge(rung, (long) number, Long::sum));
+        result.proofs().forEach((method, number) -> proofs.merge(method, (long) number, Long::sum));
         result.checks().forEach((name, number) -> checks.merge(name, (long) number, Long::sum));
         result.excuses().forEach((name, number) -> excuses.merge(name, (long) number, Long::sum));
         result.violations().stream()

@@ -4,9 +4,9 @@ import java.util.List;
 
 /** What lets a returning host tell a restart that it has missed from a change. */
 final class BlackoutMutants {
-    private static final String RECOVERY = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
+    private static final String RECOVERY = "host-agent/src/main/java/io/quorumfence/agent/vm/core/";
 
-    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
+    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/recovery/core/";
 
     private BlackoutMutants() {}
 

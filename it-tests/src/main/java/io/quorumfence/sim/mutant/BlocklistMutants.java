@@ -4,7 +4,7 @@ import java.util.List;
 
 /** What the blocklist guard needs to shut a fenced host out, and to cut off no other. */
 final class BlocklistMutants {
-    private static final String GUARD = "host-agent/src/main/java/io/quorumfence/agent/blocklist/core/";
+    private static final String GUARD = "host-agent/src/main/java/io/quorumfence/agent/ceph/core/";
 
     private BlocklistMutants() {}
 

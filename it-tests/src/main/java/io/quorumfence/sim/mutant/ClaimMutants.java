@@ -28,14 +28,14 @@ final class ClaimMutants {
                 withdrawsUnderTheShell(),
                 noSelfWithdrawal(),
                 withdrawnStillStands(),
-                killsAnyLife(),
+                killsAnyIncarnation(),
                 shellWithoutABarrier(),
                 unseenStartIsAbsence());
     }
 
     private static Mutant keepsItsClaims() {
         return Mutant.of("keeps-its-claims-as-it-goes-down", "0202")
-                .core("Declaration.java", "if (s.local.goesDown() && ", "if (s.local.life() == null && ")
+                .core("Declaration.java", "if (s.local.goesDown() && ", "if (s.local.incarnation() == null && ")
                 .shownBy("DOWNCLAIMER");
     }
 
@@ -60,7 +60,7 @@ final class ClaimMutants {
 
     private static Mutant storageNotAsked() {
         return Mutant.of("storage-not-asked", "I5")
-                .core("FailureDetector.java", "                && storageAge(host, life, nowNs) >= limit\n", "")
+                .core("FailureDetector.java", "                && storageAge(host, incarnation, nowNs) >= limit\n", "")
                 .shownBy("ONEMAIL");
     }
 
@@ -70,7 +70,10 @@ final class ClaimMutants {
                 .core("Declaration.java", "if (silent < needed) {", "if (silent < 0) {")
                 .coveredBecause("a peer that sees the suspect says so when it is asked for its promise")
                 .core("Witness.java", "if (!promised && isSeen(", "if (!promised && nowNs < 0 && isSeen(")
-                .core("Witness.java", "if (!promised && !hasWatched(", "if (local.life() == null && !hasWatched(")
+                .core(
+                        "Witness.java",
+                        "if (!promised && !hasWatched(",
+                        "if (local.incarnation() == null && !hasWatched(")
                 .shownBy("OPINION");
     }
 
@@ -86,10 +89,11 @@ final class ClaimMutants {
                         "record.claim(work.requireToken()).ifPresent(claim -> {",
                         "(work.token != null ? record.claim(work.token) : java.util.Optional.of(new"
                                 + " io.quorumfence.model.Claim(new"
-                                + " io.quorumfence.model.FenceToken(record.nextNumber()), work.suspect, work.life,"
-                                + " s.self(), s.local.requireLife(), io.quorumfence.model.ClaimStage.CLAIMED,"
+                                + " io.quorumfence.model.FenceToken(record.nextNumber()), work"
+                                + ".suspect, work.incarnation,"
+                                + " s.self(), s.local.requireIncarnation(), io.quorumfence.model.ClaimStage.CLAIMED,"
                                 + " java.util.Optional.empty()))).ifPresent(claim -> {")
-                .core("Declaration.java", "if (work.token == null) {", "if (work.life == null) {")
+                .core("Declaration.java", "if (work.token == null) {", "if (work.incarnation == null) {")
                 .core(
                         "Promises.java",
                         "out.event(new JournalEvent.PromiseReceived(work.requireToken(), given.peer(), age));",
@@ -107,7 +111,10 @@ final class ClaimMutants {
 
     private static Mutant promiseOfWhoSlept() {
         return Mutant.of("promise-of-who-slept", "16")
-                .core("Witness.java", "if (!promised && !hasWatched(", "if (local.life() == null && !hasWatched(")
+                .core(
+                        "Witness.java",
+                        "if (!promised && !hasWatched(",
+                        "if (local.incarnation() == null && !hasWatched(")
                 .shownBy("PROMISEASLEEP");
     }
 
@@ -139,11 +146,11 @@ final class ClaimMutants {
 
     private static Mutant mailToOneStorage() {
         return Mutant.of("mail-to-one-storage", "6")
-                .core("Mailbox.java", "Quorum.majority(s.lanes.size())", "1")
+                .core("Mailbox.java", "Quorum.majority(s.workers.size())", "1")
                 .shownBy("ONEMAIL");
     }
 
-    /** The claimer's lane reads the suspect's slot on storage 1 when it has written the mail to 2. */
+    /** The claimer's worker reads the suspect's slot on storage 1 when it has written the mail to 2. */
     private static Mutant readsAnotherStorage() {
         return Mutant.of("reads-another-storage", "6")
                 .model(
@@ -154,36 +161,39 @@ final class ClaimMutants {
                 .shownBy("H6");
     }
 
-    /** The suspect's lane asks for its mail before its beat is there. */
+    /** The suspect's worker asks for its mail before its beat is there. */
     private static Mutant beatsAfterItReads() {
         String begins = "        op = mine;\n";
         return Mutant.of("beats-after-it-reads", "6")
-                .model("SimLane.java", "boolean showsLoss;", "boolean showsLoss; List<Slot<MailEntry>> early;")
-                .model("SimLane.java", begins, begins + "        mine.early = storage.row(host.id);\n")
-                .model("SimLane.java", "mine.row = storage.row(host.id);", "mine.row = mine.early;")
+                .model("SimWorker.java", "boolean showsLoss;", "boolean showsLoss; List<Slot<MailEntry>> early;")
+                .model("SimWorker.java", begins, begins + "        mine.early = storage.row(host.id);\n")
+                .model("SimWorker.java", "mine.row = storage.row(host.id);", "mine.row = mine.early;")
                 .shownBy("ROWFIRST");
     }
 
     /** The claimer goes by what it had read before its mail was there. */
     private static Mutant cachedRead() {
         return Mutant.of("cached-read", "step 4")
-                .core("StorageDesk.java", ".ifPresent(beat -> see(s, lane, beat, done.io().endNs()));", ".isPresent();")
                 .core(
                         "StorageDesk.java",
-                        "lane, before, done.suspectBeat(), nowNs",
-                        "lane, before, before.map(old -> Slot.of(old.latest())).orElse(done.suspectBeat()), nowNs")
+                        ".ifPresent(beat -> see(s, worker, beat, done.io().endNs()));",
+                        ".isPresent();")
+                .core(
+                        "StorageDesk.java",
+                        "worker, before, done.suspectBeat(), nowNs",
+                        "worker, before, before.map(old -> Slot.of(old.latest())).orElse(done.suspectBeat()), nowNs")
                 .shownBy("H6");
     }
 
     private static Mutant readsBeforeItWrites() {
         return Mutant.of("reads-before-it-writes", "6")
-                .model("SimLane.java", "boolean showsLoss;", "boolean showsLoss; SimStorage.Reading early;")
+                .model("SimWorker.java", "boolean showsLoss;", "boolean showsLoss; SimStorage.Reading early;")
                 .model(
-                        "SimLane.java",
+                        "SimWorker.java",
                         "        op = mine;\n",
                         "        op = mine;\n        mine.early = storage.read(host, command, List.of());\n")
                 .model(
-                        "SimLane.java",
+                        "SimWorker.java",
                         "finish(mine, storage.read(host, mine.command, mine.row), true);",
                         "finish(mine, mine.command instanceof StorageCommand.MailRound ? mine.early"
                                 + " : storage.read(host, mine.command, mine.row), true);")
@@ -204,7 +214,7 @@ final class ClaimMutants {
                 .core(
                         "SelfDefence.java",
                         "if (claim.get().stage() == ClaimStage.CLAIMED) {",
-                        "if (s.local.life() == null) {")
+                        "if (s.local.incarnation() == null) {")
                 .shownBy("H15a")
                 .within(3_000);
     }
@@ -213,20 +223,23 @@ final class ClaimMutants {
         return Mutant.of("withdrawn-still-stands", "8")
                 .shared(
                         "record/CellRecord.java",
-                        "if ((claim.isOpen() || claim.isProven()) && claim.binds(host, life)) {",
-                        "if (claim.binds(host, life)) {")
+                        "if ((claim.isOpen() || claim.isProven()) && claim.binds(host, incarnation)) {",
+                        "if (claim.binds(host, incarnation)) {")
                 .shownBy("H14");
     }
 
-    private static Mutant killsAnyLife() {
+    private static Mutant killsAnyIncarnation() {
         return Mutant.of("kills-any-life", "17")
-                .model("SimSsh.java", "if (!life.equals(target.tmpfs.life)) {", "if (life.counter() < 0) {")
+                .model(
+                        "SimSsh.java",
+                        "if (!incarnation.equals(target.tmpfs.incarnation)) {",
+                        "if (incarnation.counter() < 0) {")
                 .shownBy("H18c");
     }
 
     private static Mutant shellWithoutABarrier() {
         return Mutant.of("shell-without-a-barrier", "10")
-                .model("SimSsh.java", "target.tmpfs.fence(life.counter(), token);", "")
+                .model("SimSsh.java", "target.tmpfs.fence(incarnation.counter(), token);", "")
                 .shownBy("H9");
     }
 

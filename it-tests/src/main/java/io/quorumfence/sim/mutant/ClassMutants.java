@@ -30,7 +30,7 @@ final class ClassMutants {
                         .core(
                                 "VmClasses.java",
                                 "if (!kept || !replica.isRead() || !lease.lives(nowNs)) {",
-                                "if (!kept || !replica.isRead() || local.life() == null) {")
+                                "if (!kept || !replica.isRead() || local.incarnation() == null) {")
                         .coveredBecause("by then a claim stands on that life")
                         .shared("record/ExemptionRules.java", "(!fenced && entry", "(entry")
                         .shownBy("CLASSLATCHED"),

@@ -32,9 +32,9 @@ final class CloudStackMutants {
                         "suspicion-is-proof",
                         "confirm-dead",
                         PLANNER,
-                        "sight.isInShadowMode() && sight.isSuspected(host)",
-                        "sight.isSuspected(host)",
-                        "sight.unguardedHost(enforcing)",
+                        "view.isInShadowMode() && view.isSuspected(host)",
+                        "view.isSuspected(host)",
+                        "view.unguardedHost(enforcing)",
                         "Optional.<String>empty()"),
                 of(
                         "any-proof-will-do",
@@ -42,18 +42,18 @@ final class CloudStackMutants {
                         PLANNER,
                         "FenceAnswer.Unproven unproven)",
                         "FenceAnswer.Unproven unproven && host == null)"),
-                of("hook-unchecked", "hook-off", "CellSight.java", "!enforcing.contains(host)", "false"),
+                of("hook-unchecked", "hook-off", "ObservedCell.java", "!enforcing.contains(host)", "false"),
                 of(
                         "silent-host-unchecked",
                         "cut-off-host",
-                        "CellSight.java",
+                        "ObservedCell.java",
                         "else if (!hasProof(host)",
                         "else if (false"),
                 of("outsiders-unchecked", "outsider", PLANNER, ".or(() -> outsider)", ""),
-                of("removed-host-is-declared", "removed-host", "CellSight.java", "record.isOut(host)", "false"),
+                of("removed-host-is-declared", "removed-host", "ObservedCell.java", "record.isOut(host)", "false"),
                 of("first-name-wins", "same-name", "HostMapping.java", "found.size() == 1", "found.size() >= 1"),
-                of("dry-run-calls", "dry-run", PLANNER, "dryRun || sight", "sight"),
-                of("shadow-is-no-dry-run", "shadow", PLANNER, "dryRun || sight.isInShadowMode()", "dryRun"),
+                of("dry-run-calls", "dry-run", PLANNER, "dryRun || view", "view"),
+                of("shadow-is-no-dry-run", "shadow", PLANNER, "dryRun || view.isInShadowMode()", "dryRun"),
                 of("first-page-only", "outsider", "ManagementApi.java", "size > 0 &&", "false &&"));
     }
 
@@ -101,9 +101,9 @@ final class CloudStackMutants {
                         "running-vm-is-started",
                         "refused-vm-alive",
                         PLANNER,
-                        "sight.isListed(vm)",
+                        "view.isListed(vm)",
                         "false",
-                        "sight::isListed",
+                        "view::isListed",
                         "vm -> false"),
                 of("refusal-counts-for-ever", "refused-vm-ran-since", VM, "settledNs < newsNs", "true"),
                 of("refusal-outlives-events", "refused-vm-long-ago", VMS, "toNanos(24)", "toNanos(2_400)"),
@@ -112,9 +112,9 @@ final class CloudStackMutants {
                         "start-unchecked",
                         "refused-vm-second-death",
                         PLANNER,
-                        "isDryRun(sight) || obstacle(sight).isPresent()",
-                        "isDryRun(sight)"),
-                of("dry-run-starts", "refused-vm-dry-run", PLANNER, "call.isPresent() && isDryRun(sight)", "false"));
+                        "isDryRun(view) || obstacle(view).isPresent()",
+                        "isDryRun(view)"),
+                of("dry-run-starts", "refused-vm-dry-run", PLANNER, "call.isPresent() && isDryRun(view)", "false"));
     }
 
     private static List<Mutant> ofRestarts() {
@@ -132,7 +132,7 @@ final class CloudStackMutants {
                 of("stop-before-mark-unheard", "owner-stops", EVENTS, "SECONDS = 600", "SECONDS = 0"),
                 of("old-stop-counts", "owner-stopped-long-ago", EVENTS, "SECONDS = 600", "SECONDS = 6_000"),
                 of("heartbeat-suffices", "old-heartbeat", VM, "!isWanted || ", ""),
-                of("heartbeat-unread", "down-before-proof", VMS, "sight.lastVms(host)", "List.<VmId>of()"),
+                of("heartbeat-unread", "down-before-proof", VMS, "view.lastVms(host)", "List.<VmId>of()"),
                 of("force-ha-unread", "force-ha", RULES, " || forcesHa", ""),
                 of("ha-tag-unread", "ha-tag", RULES, "hasHaHosts || ", ""),
                 of("pauses-grow-at-once", "start-fails", VM, "nowNs - openedNs < EAGER_NS", "false"),

@@ -27,22 +27,23 @@ final class ConfigMutants {
                         .shownBy("H4b"),
                 Mutant.of("cleared-needs-a-record", "latch")
                         .core(
-                                "Latch.java",
+                                "LeaseExpiry.java",
                                 "if (!permits.mayStartUnseen() &&",
                                 "if (replica.isRead() && !permits.mayStartUnseen() &&")
                         .coveredBecause(
                                 "a host whose watchdog owes it no reset waits for no start that it has not seen")
                         .core(
-                                "Latch.java",
+                                "LeaseExpiry.java",
                                 "return (lease.isEndPromised() ||",
                                 "return (policy.canArm() || lease.isEndPromised() ||")
                         .shownBy("CLEAREDBLIND"),
-                Mutant.of("cleared-is-doubted-again", "latch")
+                Mutant.of("cleared-is-doubted-again", "expireLease")
                         .core(
                                 "Permits.java",
-                                "permits.clearedCounter = agent.local.requireLife().counter();\n"
+                                "permits.clearedCounter = agent.local.requireIncarnation().counter();\n"
                                         + "        out.command(new LocalCommand.StoreCleared(permits.clearedCounter));",
-                                "out.command(new LocalCommand.StoreCleared(agent.local.requireLife().counter()));")
+                                "out.command(new LocalCommand.StoreCleared(agent.local"
+                                        + ".requireIncarnation().counter()));")
                         .shownBy("CLEAREDLATER"),
                 Mutant.of("shadow-keeps-its-claims", "8")
                         .core("OrphanClaims.java", "seen || shadow || ", "seen || ")

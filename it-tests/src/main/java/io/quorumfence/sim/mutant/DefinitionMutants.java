@@ -5,9 +5,9 @@ import java.util.stream.Stream;
 
 /** What makes recovery start a VM only as the machine that it was. */
 final class DefinitionMutants {
-    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
+    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/vm/core/";
     private static final String MODEL = "shared-model/src/main/java/io/quorumfence/model/recovery/";
-    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
+    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/recovery/core/";
     private static final Mutant.Edit EVERY_CHANGE_IS_AN_EDIT =
             new Mutant.Edit(AGENT, "DefinitionChanges.java", "isWatched(vm) && digests.isEmpty()", "true");
 
@@ -46,9 +46,9 @@ final class DefinitionMutants {
                         .coveredBecause("a change that leaves the machine as all hosts know it holds no VM")
                         .and(new Mutant.Edit(AGENT, "HostCatalog.java", "isRerun ? true : null", "null"))
                         .shownBy("recovery-after-unheard-crash"),
-                agent("start-ignores-news", "VmStarter", "if (!isCurrent(order) || (", "if ((")
+                agent("start-ignores-news", "VmStarter", "if (!isCurrent() || (", "if ((")
                         .shownBy("recovery-undefine-during-start"),
-                agent("start-ignores-marks", "VmStarter", ".map(Machine.Hold::why)", ".map(hold -> (String) null)")
+                agent("start-ignores-marks", "VmStarter", ".map(Machine.Hold::why)", ".map(any -> (String) null)")
                         .shownBy("recovery-mark-during-start"));
     }
 
@@ -74,7 +74,7 @@ final class DefinitionMutants {
                 agent(
                                 "old-variables-published",
                                 "StoppedVms",
-                                "!firmware.accepts(vm, here.firmware(), old.firmware())",
+                                "!firmware.accepts(vm, found.description(), old.firmware())",
                                 "false")
                         .shownBy("variables-restored-stopped-files-go-back"),
                 agent("restored-history-counts", file, "(hadThem && mayDiffer)", "mayDiffer")
@@ -130,7 +130,7 @@ final class DefinitionMutants {
                                 "Machine.Hold.changedOn(version.home()).equals(version.hold())",
                                 "false")
                         .shownBy("away-spare-started"),
-                agent("late-entry-lifts-hold", "Feeds", "core.away().holdAgain();", "")
+                agent("late-entry-lifts-hold", "Feeds", "core.away.holdAgain();", "")
                         .shownBy("away-entry-late"));
     }
 
@@ -142,7 +142,7 @@ final class DefinitionMutants {
                         .shownBy("deleted-elsewhere-files-stay"),
                 agent("left-disks-unknown", "DefinitionJudge", "copy.disks()::contains", "disk -> false")
                         .shownBy("deleted-restored-files-stay"),
-                agent("second-definition-unnoticed", "StoredDefinitions", "catalog.beginLife(vm);", "")
+                agent("second-definition-unnoticed", "StoredDefinitions", "catalog.beginLifetime(vm);", "")
                         .shownBy("deleted-restored-files-stay"),
                 model("forgotten-rows-are-taken", "Tombstones", "hasHadIt && !theirs.isTombstone()", "false")
                         .shownBy("forgotten-entry-relayed"),
@@ -156,7 +156,7 @@ final class DefinitionMutants {
                         .shownBy("forgotten-boots-first"),
                 agent("defined-vm-is-forgotten", "StoredDefinitions", "scan.stored()::containsKey, ", "vm -> false, ")
                         .shownBy("forgotten-restored"),
-                model("earlier-life-is-merged", "Life", "return isUpTo(other.after);", "return false;")
+                model("earlier-life-is-merged", "Lifetime", "return isUpTo(other.after);", "return false;")
                         .shownBy("forgotten-defined-again"),
                 agent("revived-vm-keeps-its-life", "HostCatalog", "isKnown || recordVersion > 0 ?", "!isKnown ?")
                         .shownBy("tombstone-defined-again"),
@@ -231,15 +231,15 @@ final class DefinitionMutants {
                         .shownBy("recovery-during-block-job"),
                 model("unproven-replica-starts", "VolumeFact", "return lacked.isEmpty()", "return true")
                         .shownBy("recovery-on-unproven-replica"),
-                agent("hook-ignores-replicas", "HostRecovery", "replicas.isEmpty() ||", "true ||")
+                agent("hook-ignores-replicas", "StartQuestion", "replicas.isEmpty() ||", "true ||")
                         .shownBy("hand-start-on-unproven-replica"),
-                agent("stopped-replicas-unproven", "StoppedVms", "VolumeFact.atRest(part, sight)", "part")
+                agent("stopped-replicas-unproven", "StoppedVms", "VolumeFact.atRest(part, view)", "part")
                         .shownBy("stopped-on-proven-replica"),
                 model("short-volume-ignored", "VolumeFact", ".or(() -> truncated(part, here.facts()))", "")
                         .shownBy("recovery-on-short-volume"),
-                agent("busy-volume-ignored", "VmStarter", "sight.facts().get(VolumeFact.BUSY)", "null")
+                agent("busy-volume-ignored", "VmStarter", "view.facts().get(VolumeFact.BUSY)", "null")
                         .shownBy("recovery-on-busy-volume"),
-                agent("overlay-ignored", "VmStarter", "overlay.isPresent() &&", "false &&")
+                agent("overlay-ignored", "VmStarter", "!machine.overlaysIgnored()", "false")
                         .shownBy("recovery-after-snapshot"),
                 agent("leftover-is-an-overlay", "VmStarter", "machine.leftovers().stream()", "Stream.empty()")
                         .shownBy("recovery-after-commit"),
@@ -254,7 +254,7 @@ final class DefinitionMutants {
                 agent(
                                 "start-checks-no-identity",
                                 "VmStarter",
-                                "part.objection(found, isNamed, sight.why())",
+                                "part.objection(found, isNamed, view.why())",
                                 "Optional.<String>empty()")
                         .shownBy("recovery-on-other-export"),
                 model("disk-in-use-ignored", "DiskUsers", " || mine.use() == Part.Use.DISK", "")
@@ -304,7 +304,7 @@ final class DefinitionMutants {
                                 "behind(copy.vm(), copy.digest().equals(copy.lineageOrNone().base()))",
                                 "Optional.<Verdict>empty()")
                         .shownBy("recovery-refuses-cut-off-host"),
-                agent("own-definition-is-an-edit", "VmStarter", "stored.storing(job.entry, job.definition);", "")
+                agent("own-definition-is-an-edit", "VmStarter", "core.stored.storing(entry, definition);", "")
                         .coveredBecause("a change that does not follow the catalog's version is no edit")
                         .and(EVERY_CHANGE_IS_AN_EDIT)
                         .shownBy("recovery-after-broken-start"));
@@ -321,7 +321,7 @@ final class DefinitionMutants {
                         .shownBy("recovery-admits-arrival"),
                 agent("new-definition-unwatched", "Arrivals", "watch(scan, vm, adoption, out)", "{}")
                         .shownBy("recovery-defines-during-snapshot"),
-                agent("last-definition-removed", file, "isTransient(entry) ||", "")
+                agent("last-definition-removed", file, "entry.isTransient() ||", "")
                         .shownBy("recovery-keeps-last-definition"),
                 agent("edit-on-source-removed", file, "copy.upkeepOrNone().unique()", "false")
                         .shownBy("recovery-keeps-edit-on-source"),

@@ -4,8 +4,8 @@ import java.util.List;
 
 /** What makes a start under a direct permit safe, and quick (rule 23). */
 final class DirectPermitMutants {
-    private static final String RECOVERY = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
-    private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/core/";
+    private static final String RECOVERY = "host-agent/src/main/java/io/quorumfence/agent/vm/core/";
+    private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/";
 
     private DirectPermitMutants() {}
 
@@ -37,7 +37,7 @@ final class DirectPermitMutants {
                                 "if (scan.cell().unstarted().contains(permit))",
                                 "if (permit < 0)")
                         .shownBy("direct-without-an-order"),
-                edit("direct-checks-late", RECOVERY, "EarlyChecks.java", "begun.size() < AT_ONCE", "begun.size() < 0")
+                edit("direct-checks-late", RECOVERY, "VmStarter.java", "early.size() < JOBS_MAX", "early.size() < 0")
                         .shownBy("steps-by-time-at-1s"),
                 edit("direct-waits-for-ever", RECOVERY, "VmStarter.java", "> UNORDERED_NS", "< 0")
                         .shownBy("direct-without-an-order"),

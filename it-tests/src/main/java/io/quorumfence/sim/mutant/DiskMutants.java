@@ -4,8 +4,8 @@ import java.util.List;
 
 /** What keeps the disk watch from stopping or resuming a VM without need, and rule 20. */
 final class DiskMutants {
-    private static final String WATCH = "host-agent/src/main/java/io/quorumfence/agent/vmdisk/core/";
-    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
+    private static final String WATCH = "host-agent/src/main/java/io/quorumfence/agent/diskwatch/core/";
+    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/recovery/core/";
     private static final String RULE = "StopRule.java";
     private static final String STOPS = "DiskStops.java";
 
@@ -23,20 +23,19 @@ final class DiskMutants {
                         "vm.pause() == RunningVm.Pause.OTHER",
                         "false",
                         "disk-owner-paused"),
-                watch("stops-with-cached-writes", RULE, "disk.cached() && !byReset", "false", "disk-cached"),
                 watch("stops-in-a-block-job", RULE, "if (disk.copying())", "if (false)", "disk-copying"),
                 watch("stops-on-an-old-failure", RULE, "&& isConfirmed", "", "disk-late-hang"),
-                watch("a-pause-counts-as-loss", "DiskCore.java", "reads.forgetLosses();", "", "disk-unwatched"),
+                watch("a-pause-counts-as-loss", "DiskCore.java", "reads.forgetLosses(nowNs);", "", "disk-unwatched"),
                 watch(
                         "resumes-on-a-failing-disk",
-                        "Guest.java",
+                        "WatchedVm.java",
                         "!image.isLost() && !image.hangs(nowNs)",
                         "true",
                         "disk-mended"),
-                watch("resumes-without-a-pause", "Guest.java", "nowNs - resumedNs >= retryNs", "true", "disk-full"),
+                watch("resumes-without-a-pause", "WatchedVm.java", "nowNs - resumedNs >= retryNs", "true", "disk-full"),
                 watch(
                         "resumes-any-pause",
-                        "Guest.java",
+                        "WatchedVm.java",
                         "now.pause() != RunningVm.Pause.IO_ERROR",
                         "now.pause() == RunningVm.Pause.NONE",
                         "disk-owner-mended"),
@@ -47,7 +46,7 @@ final class DiskMutants {
                         "if (",
                         "disk-shadow"),
                 Mutant.of("stops-an-ignored-vm", "0130")
-                        .core(STOPS, "s.replica.spares(vm)", "false")
+                        .core(STOPS, "if (isIgnored)", "if (false)")
                         .shownBy("disk-ignored"),
                 Mutant.of("stops-while-disarmed", "0130")
                         .core(STOPS, "return isOn ?", "return true ?")
@@ -75,30 +74,30 @@ final class DiskMutants {
                 watch("stops-on-an-old-list", RULE, "nowNs - guest.listedNs > LISTED_NS", "false", "disk-no-libvirt"),
                 Mutant.of("resumes-without-a-lease", "0130")
                         .core(
-                                "DiskFacts.java",
-                                "mayResume(VmId vm) {\n                return s.lease.lives(nowNs)",
-                                "mayResume(VmId vm) { return true")
+                                "PublishedDiskFacts.java",
+                                "VmId vm) {\n        return hasLease",
+                                "VmId vm) { return true")
                         .shownBy("disk-cut-off"),
                 Mutant.of("resumes-what-another-host-owns", "0130")
-                        .core("DiskFacts.java", "permit.destination().equals(s.context.self())", "true")
+                        .core("PublishedDiskFacts.java", "permit.destination().equals(view.config().host())", "true")
                         .shownBy("disk-owned-elsewhere"));
     }
 
     static List<Mutant> ofPeers() {
         return List.of(
-                watch(
-                        "a-shared-outage-counts",
-                        RULE,
-                        "Math.max(image.lostSinceNs, offeredNs)",
-                        "image.lostSinceNs",
-                        "disk-last-back"),
+                watch("a-shared-outage-counts", RULE, "Math.max(sinceNs, offeredNs)", "sinceNs", "disk-last-back"),
                 watch(
                         "ignores-the-policy",
                         RULE,
-                        "!sight.mayRestartOn().test(guest.vm.vm(), peer)",
+                        "!accepted.mayRestartOn(guest.vm.vm(), peer)",
                         "false",
                         "disk-policy"),
-                watch("a-no-ends-no-offer", "Guest.java", "offers.remove(peer)", "offers.get(peer)", "disk-peer-flaps"),
+                watch(
+                        "a-no-ends-no-offer",
+                        "WatchedVm.java",
+                        "offers.remove(peer)",
+                        "offers.get(peer)",
+                        "disk-peer-flaps"),
                 watch(
                         "offers-what-it-cannot-read",
                         "Offers.java",
@@ -123,7 +122,7 @@ final class DiskMutants {
                         .core("Redemptions.java", " || permits.isLeftToPeers(asked.permit())", "")
                         .shownBy("report-late"),
                 Mutant.of("an-heir-forgets-what-was-reported", "20")
-                        .core("Permits.java", "started.reports.resume();", "")
+                        .core("Permits.java", "reports.resume();", "")
                         .shownBy("report-late"),
                 Mutant.of("an-old-report-overrules-a-beat", "20")
                         .core("Reports.java", "report.sequence() >= beat.sequence()", "true")
@@ -141,7 +140,7 @@ final class DiskMutants {
                 planner(
                         "returns-to-a-lost-disk",
                         "Placer.java",
-                        "facts.host(host).lostDisks().contains(entry.vm())",
+                        "facts.host(host).disks().lost().contains(entry.vm())",
                         "lun-lost"),
                 planner(
                         "places-without-storage",

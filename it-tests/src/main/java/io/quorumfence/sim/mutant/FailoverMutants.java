@@ -9,7 +9,7 @@ final class FailoverMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("beats-starve-the-record", "I7")
-                        .core("Lane.java", "return slowRoundNs != 0 &&", "return slowRoundNs < 0 &&")
+                        .core("WorkerState.java", "return slowRoundNs != 0 &&", "return slowRoundNs < 0 &&")
                         .shownBy("failover-at-1s"),
                 Mutant.of("waits-for-a-stuck-lock", "I7")
                         .core("Declaration.java", " && !isLockStuck(nowNs)", "")
@@ -18,7 +18,7 @@ final class FailoverMutants {
                         .core("Beats.java", "return renewedByPeers ||", "return nowNs > 0 ||")
                         .shownBy("slow-lease-comes-first"),
                 Mutant.of("beat-has-no-request-to-spare", "I5")
-                        .core("Beats.java", "lane.slowRoundNs() / 3", "0")
+                        .core("Beats.java", "worker.slowRoundNs() / 3", "0")
                         .shownBy("slow-beat-takes-longer"),
                 Mutant.of("fences-within-the-lease", "I5")
                         .core("SuspectLeases.java", "return silentNs >= selfNs +", "return silentNs >=")

@@ -33,10 +33,10 @@ final class FewHostsMutants {
                         .core("ArmingRules.java", "s.local.goesDown()", "false")
                         .shownBy("alone-shuts-down"),
                 Mutant.of("ended-hosts-stay-counted", "26")
-                        .shared("record/EndedLives.java", "gone.addAll(ended);", "")
+                        .shared("record/EndedIncarnations.java", "gone.addAll(ended);", "")
                         .shownBy("half-dies"),
                 Mutant.of("survivor-counts-alone", "26")
-                        .shared("record/EndedLives.java", "without >= 2", "without >= 1")
+                        .shared("record/EndedIncarnations.java", "without >= 2", "without >= 1")
                         .shownBy("half-then-power"),
                 Mutant.of("no-withdrawal-without-a-lease", "26")
                         .core("SelfDefence.java", "!s.local.isJoined()", "!s.lease.lives(nowNs)")

@@ -40,11 +40,14 @@ final class FreezeMutants {
                 Mutant.of("freeze-not-verified", "25")
                         .core("lease/Freeze.java", "if (!done.frozen())", "if (false)")
                         .shownBy("freeze-fails"),
+                Mutant.of("reset-for-a-late-obstacle", "25")
+                        .core("LeaseExpiry.java", "if (lease.cancelFreeze())", "if (false)")
+                        .shownBy("freeze-mixed"),
                 Mutant.of("freezes-under-intent", "25")
-                        .core("Latch.java", "fencing.mayBeSwitchingOff()", "false")
+                        .core("LeaseExpiry.java", "fencing.mayBeSwitchingOff()", "false")
                         .shownBy("freeze-under-intent"),
                 Mutant.of("stops-before-intent", "25")
-                        .core("Latch.java", "fencing.mayBeSwitchingOff()", "fencing.isPowerFencing()")
+                        .core("LeaseExpiry.java", "fencing.mayBeSwitchingOff()", "fencing.isPowerFencing()")
                         .shownBy("freeze-before-intent"),
                 Mutant.of("no-probe", "25")
                         .core("lease/Freeze.java", "isProbe ? HostPhase.LATCHED", "false ? HostPhase.LATCHED")
@@ -71,7 +74,7 @@ final class FreezeMutants {
                         .core("lease/Freeze.java", "if (!hasNoVm(s))", "if (false)")
                         .shownBy("freeze-empty-gets-vm"),
                 Mutant.of("empty-host-does-not-rejoin", "25")
-                        .core("lease/Freeze.java", "lane.okEndNs() > s.leaseEndNs()", "false")
+                        .core("lease/Freeze.java", "worker.okEndNs() > s.leaseEndNs()", "false")
                         .shownBy("freeze-empty-survivor"),
                 Mutant.of("obstacle-ignored", "25")
                         .core("lease/Freeze.java", "&& hindrance(s).isEmpty()", "")

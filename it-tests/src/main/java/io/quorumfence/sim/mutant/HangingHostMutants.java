@@ -1,6 +1,7 @@
 package io.quorumfence.sim.mutant;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What keeps a host whose disks or libvirt hang from being reset without need. */
 final class HangingHostMutants {
@@ -9,25 +10,70 @@ final class HangingHostMutants {
     private HangingHostMutants() {}
 
     static List<Mutant> all() {
+        return Stream.concat(ofRule().stream(), ofVotes().stream()).toList();
+    }
+
+    private static List<Mutant> ofRule() {
         return List.of(
                 DiskMutants.watch("resets-by-default", RULE, "!settings.resetsHost() || ", "", "hung-disk"),
                 DiskMutants.watch("resets-out-of-turn", RULE, " && turns.take(nowNs, out)", "", "hung-reset-in-turn"),
+                DiskMutants.watch("resets-a-healthy-vm", RULE, "!awaitsMigrations && ", "", "hung-beside-slow-leaver"),
                 DiskMutants.watch(
-                        "resets-a-healthy-vm", RULE, "if (!hangs(guest, nowNs))", "if (false)", "hung-beside-healthy"),
-                DiskMutants.watch(
-                        "resets-writing-guests",
+                        "migrates-a-hanging-disk",
                         RULE,
-                        "writes = now;",
-                        "writes = new DiskInput.Writes(true, 0);",
-                        "hung-only-for-agent"),
+                        "if (!works(guest, nowNs))",
+                        "if (false)",
+                        "hung-beside-healthy"),
+                DiskMutants.watch(
+                        "empties-in-vain", RULE, "!accepted.willMigrate(guest.vm.vm())", "false", "hung-beside-pinned"),
+                DiskMutants.watch(
+                        "resets-unaccepted",
+                        "Acceptances.java",
+                        "nowNs - one.heardNs() > VALID_NS",
+                        "false",
+                        "hung-without-coordinator"),
+                DiskMutants.watch(
+                        "resets-idle-guests",
+                        RULE,
+                        "stuck.stream().noneMatch(guest -> waits(guest, nowNs))",
+                        "false",
+                        "hung-idle"),
+                DiskMutants.watch(
+                        "resets-the-new-host",
+                        RULE,
+                        "turns.hasComeFromReset(guest.vm.vm(), nowNs)",
+                        "false",
+                        "hung-again"),
+                DiskMutants.watch("resets-despite-a-veto", "Turns.java", "!isVetoed(nowNs) && ", "", "hung-again"),
+                DiskMutants.watch("resets-a-slow-host", RULE, "reads.of(source).maybeWorkedNs", "0", "hung-slow"),
+                Mutant.of("no-migration-without-storage", "20")
+                        .core("GrantRules.java", "reports.showsRunning(held, nowNs)", "false")
+                        .shownBy("hung-migrates-unrecorded"),
+                DiskMutants.watch("resets-writing-guests", RULE, "guest.completedNs(disk)", "0", "hung-some-writes"),
                 DiskMutants.watch(
                         "resets-the-last-to-return",
                         RULE,
-                        "Math.max(sinceNs, offeredNs)",
+                        "Objects.requireNonNull(guest.offers(nowNs).get(peer))",
                         "sinceNs",
-                        "hung-last-to-return"),
+                        "hung-last-to-return"));
+    }
+
+    private static List<Mutant> ofVotes() {
+        return List.of(
+                new Mutant(
+                        "old-permits-fill-the-queue",
+                        "I7",
+                        "hung-many",
+                        0,
+                        List.of(new Mutant.Edit(
+                                "coordinator/src/main/java/io/quorumfence/coordinator/",
+                                "StartQueue.java",
+                                "record.get().binds(permit)",
+                                "permit.stage() != PermitStage.ENDED")),
+                        "",
+                        List.of()),
                 Mutant.of("fence-order-spares-host", "31")
-                        .core("ResetDesk.java", "s.policy.oweReset();", "")
+                        .core("ResetDesk.java", "s.policy.oweReset(cause);", "")
                         .shownBy("hung-libvirt"),
                 Mutant.of("reset-without-votes", "31")
                         .core("ResetDesk.java", "votes < Quorum.blocking(living.size())", "false")
@@ -54,7 +100,7 @@ final class HangingHostMutants {
                         .core("ResetDesk.java", "seenByOthers(s, record, nowNs));", "0);")
                         .shownBy("hung-reset-unheard-voter"),
                 Mutant.of("reset-ends-ignored-vm", "31")
-                        .core("ResetDesk.java", "hanging.stream().anyMatch(s.replica::spares)", "false")
+                        .core("ResetDesk.java", "hanging.stream().anyMatch(isIgnored)", "false")
                         .shownBy("hung-ignored-vm"),
                 Mutant.of("reset-on-hold", "31")
                         .core("ResetDesk.java", "s.lease.isOnHold(nowNs)", "false")

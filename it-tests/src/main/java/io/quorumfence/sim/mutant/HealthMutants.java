@@ -5,8 +5,8 @@ import java.util.stream.Stream;
 
 /** What keeps recovery from moving or resetting a VM for nothing, and what orders its starts. */
 final class HealthMutants {
-    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
-    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
+    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/vm/core/";
+    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/recovery/core/";
 
     private HealthMutants() {}
 
@@ -61,7 +61,7 @@ final class HealthMutants {
                         .shownBy("guest-is-mute"),
                 agent("reset-ignores-time", "Guest", "silentUntilNs - silentSinceNs >= policy.resetAfterNs()", "true")
                         .shownBy("guest-hangs"),
-                agent("reset-ignores-disks", "Guests", ": anyDiskTrouble", ": false")
+                agent("reset-ignores-disks", "Guests", ": seen.anyDiskTrouble()", ": false")
                         .shownBy("guest-waits-for-disk"),
                 agent("reset-ignores-freeze", "Guest", "isFrozen = reply == Reply.FROZEN;", "")
                         .shownBy("guest-is-frozen"),

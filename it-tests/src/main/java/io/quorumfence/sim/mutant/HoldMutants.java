@@ -9,7 +9,7 @@ final class HoldMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("hold-before-it-is-stored", "24")
-                        .core("lease/Hold.java", "s.lanes.carryTerms(termsVersion)", "true")
+                        .core("lease/Hold.java", "s.workers.carryTerms(termsVersion)", "true")
                         .shownBy("hold-unpublished"),
                 Mutant.of("hold-not-published", "24")
                         .core("PublishedTerms.java", "s.hold.leftNs(nowNs)", "0")

@@ -92,7 +92,7 @@ final class HookMutants {
         return Mutant.of("permit-is-a-claim", "11")
                 .core(
                         "HookStarts.java",
-                        "if (wait != null && !wanted.claim().equals(wait.claim(agent.local.requireLife()))) {",
+                        "if (wait != null && !wanted.claim().equals(wait.claim(agent.local.requireIncarnation()))) {",
                         "if (wait == null && wanted.first()) {")
                 .core("HookStarts.java", CLAIMS, ADMITS_AT_ONCE)
                 .shownBy("BELATED");
@@ -125,7 +125,7 @@ final class HookMutants {
     private static final String CLAIMS =
             "        starts.put(wait.reply(), wait.asDeciding());\n" + "        if (granted.isPresent()) {";
     private static final String ADMITS_AT_ONCE =
-            "        if (own.stream().anyMatch(permit -> permit.isHeldBy(agent.self(), agent.local.life()))) {\n"
+            "        if (own.stream().anyMatch(permit -> permit.isHeldBy(agent.self(), agent.local.incarnation()))) {\n"
                     + "            admit(wait, own.get(0), record.nextNumber(), out);\n"
                     + "            return;\n"
                     + "        }\n" + CLAIMS;

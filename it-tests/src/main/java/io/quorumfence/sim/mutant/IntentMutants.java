@@ -5,7 +5,7 @@ import java.util.List;
 /** What makes the outcome of an operator's command true, and keeps the command from undoing an owner's later act. */
 final class IntentMutants {
     private static final String MODEL = "shared-model/src/main/java/io/quorumfence/model/recovery/";
-    private static final String INTENT = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/intent/";
+    private static final String INTENT = "coordinator/src/main/java/io/quorumfence/coordinator/recovery/core/intent/";
 
     private IntentMutants() {}
 
@@ -75,7 +75,7 @@ final class IntentMutants {
                 of(
                         "start-follows-owners-stop",
                         INTENT,
-                        "Request",
+                        "TrackedIntent",
                         "pass.catalog.lastRun(vm) > intent.target().run()",
                         "false",
                         "old-start-later-virsh"),

@@ -8,25 +8,25 @@ final class LeaseMutants {
 
     static List<Mutant> all() {
         return List.of(
-                noLatch(),
+                noLeaseExpiry(),
                 latchesLate(),
-                latchNotKept(),
+                leaseExpiryNotKept(),
                 clearedNotKept(),
                 leaseFromCompletion(),
                 mailboxNotRead(),
                 unreadableMailboxRenews(),
                 promisesForgottenOnRestart(),
                 everyOpenClaimBindsAfterARestart(),
-                promisesForgottenByTheNextLife(),
+                promisesForgottenByTheNextIncarnation(),
                 acknowledgesAlthoughBound(),
                 bindsWhoeverReadsIt(),
                 acknowledgesBeforeItsJoin(),
-                listFromBeforeTheLatch(),
+                listFromBeforeTheLeaseExpiry(),
                 startsUnarmed(),
                 armsAfterItIsKnown(),
                 disarmsBeforeItIsKnown(),
                 latchedCountsAsSeen(),
-                expiredLifeGoesOn(),
+                expiredIncarnationGoesOn(),
                 keeperFeedsAgain(),
                 slownessNotPublished(),
                 freedHostWaitsForItsBeat(),
@@ -35,13 +35,13 @@ final class LeaseMutants {
 
     private static Mutant freedHostWaitsForItsBeat() {
         return Mutant.of("freed-host-waits-for-its-beat", "I5")
-                .core("Lease.java", "return lane.wasHeld() &&", "return false &&")
+                .core("Lease.java", "return worker.wasHeld() &&", "return false &&")
                 .shownBy("LOSTPAUSE");
     }
 
-    private static Mutant noLatch() {
+    private static Mutant noLeaseExpiry() {
         return Mutant.of("no-latch", "latch")
-                .core("Expiry.java", "if (over && endsLife(s)) {", "if (over && nowNs == 0) {")
+                .core("Expiry.java", "if (over && endsIncarnation(s)) {", "if (over && nowNs == 0) {")
                 .shownBy("SELF");
     }
 
@@ -54,21 +54,24 @@ final class LeaseMutants {
                 .shownBy("SELF");
     }
 
-    private static Mutant latchNotKept() {
+    private static Mutant leaseExpiryNotKept() {
         return Mutant.of("latch-not-kept", "latch")
-                .core("Latch.java", "out.command(new LocalCommand.StoreLatch(local.requireLife().counter()));", "")
+                .core(
+                        "LeaseExpiry.java",
+                        "out.command(new LocalCommand.StoreLatch(local.requireIncarnation().counter()));",
+                        "")
                 .shownBy("BARRED");
     }
 
     private static Mutant clearedNotKept() {
-        return Mutant.of("cleared-not-kept", "latch")
+        return Mutant.of("cleared-not-kept", "expireLease")
                 .core(
                         "UnseenStarts.java",
-                        "if (permits.clearedCounter == life.counter()) {",
+                        "if (permits.clearedCounter == incarnation.counter()) {",
                         "if (agent.local.isJoined()) {")
                 .coveredBecause("a host whose watchdog owes it no reset waits for no start that it has not seen")
                 .core(
-                        "Latch.java",
+                        "LeaseExpiry.java",
                         "return (lease.isEndPromised() ||",
                         "return (policy.canArm() || lease.isEndPromised() ||")
                 .shownBy("CLEARED");
@@ -77,21 +80,21 @@ final class LeaseMutants {
     private static Mutant leaseFromCompletion() {
         return Mutant.of("lease-from-completion", "lease")
                 .core(
-                        "StorageLanes.java",
-                        "lane.cleanStartNs = Math.max(lane.cleanStartNs, lane.opStartedNs);",
-                        "lane.cleanStartNs = lane.opStartedNs + lane.latencyNs;")
+                        "WorkerStates.java",
+                        "worker.cleanStartNs = Math.max(worker.cleanStartNs, worker.opStartedNs);",
+                        "worker.cleanStartNs = worker.opStartedNs + worker.latencyNs;")
                 .shownBy("LATE");
     }
 
     private static Mutant mailboxNotRead() {
         return Mutant.of("mailbox-not-read", "6")
-                .core("Beats.java", "if (binds(s, entry)) {", "if (s.local.life() == null && binds(s, entry)) {")
+                .core("Beats.java", "if (binds(s, entry)) {", "if (s.local.incarnation() == null && binds(s, entry)) {")
                 .shownBy("BACK");
     }
 
     private static Mutant unreadableMailboxRenews() {
         return Mutant.of("unreadable-mailbox-renews", "6")
-                .core("StorageLanes.java", "if (!lane.mailUnreadable && !lane.wasHeld) {", "if (!lane.wasHeld) {")
+                .core("WorkerStates.java", "if (!worker.mailUnreadable && !worker.wasHeld) {", "if (!worker.wasHeld) {")
                 .shownBy("TORN");
     }
 
@@ -107,7 +110,7 @@ final class LeaseMutants {
                 .shownBy("ORPHANHEARD");
     }
 
-    private static Mutant promisesForgottenByTheNextLife() {
+    private static Mutant promisesForgottenByTheNextIncarnation() {
         return Mutant.of("promises-forgotten-by-the-next-life", "0011")
                 .core(
                         "Witness.java",
@@ -121,7 +124,7 @@ final class LeaseMutants {
                 .core(
                         "Acknowledging.java",
                         "if (witness.bindingToken(request) != 0) {",
-                        "if (local.life() == null && witness.bindingToken(request) != 0) {")
+                        "if (local.incarnation() == null && witness.bindingToken(request) != 0) {")
                 .shownBy("BOUND");
     }
 
@@ -143,11 +146,11 @@ final class LeaseMutants {
                 .shownBy("UNJOINED");
     }
 
-    private static Mutant listFromBeforeTheLatch() {
+    private static Mutant listFromBeforeTheLeaseExpiry() {
         return Mutant.of("list-from-before-the-latch", "10")
                 .core(
-                        "Latch.java",
-                        "listed.question() == latchQuestion && listed.question() != 0",
+                        "LeaseExpiry.java",
+                        "listed.question() == leaseExpiryQuestion && listed.question() != 0",
                         "listed.question() >= 0")
                 .shownBy("OLDLIST");
     }
@@ -189,9 +192,9 @@ final class LeaseMutants {
                 .shownBy("H19b");
     }
 
-    private static Mutant expiredLifeGoesOn() {
+    private static Mutant expiredIncarnationGoesOn() {
         return Mutant.of("expired-life-goes-on", "18")
-                .core("LocalHost.java", "phase = latched || expired ?", "phase = life == null ?")
+                .core("LocalHost.java", "phase = latched || expired ?", "phase = incarnation == null ?")
                 .core(
                         "Resume.java",
                         "s.renewals.floorNs = Math.min(s.renewals.floorNs, s.facts.leaseEndNs() - s.selfNs());",
@@ -204,14 +207,14 @@ final class LeaseMutants {
                 .model("SimKeeper.java", "boolean never = latched > 0 && counter <= latched;", "boolean never = false;")
                 .coveredBecause(
                         "a new process looks at the expiry and at what the keeper says, and never renews an ended life")
-                .core("LocalHost.java", "phase = latched || expired ?", "phase = life == null ?")
+                .core("LocalHost.java", "phase = latched || expired ?", "phase = incarnation == null ?")
                 .core(
                         "Resume.java",
                         "s.renewals.floorNs = Math.min(s.renewals.floorNs, s.facts.leaseEndNs() - s.selfNs());",
                         "")
                 .core(
-                        "Latch.java",
-                        "local.isJoined() && seen.latchedCounter() >= local.requireLife().counter();",
+                        "LeaseExpiry.java",
+                        "local.isJoined() && seen.latchedCounter() >= local.requireIncarnation().counter();",
                         "seen.latchedCounter() < 0;")
                 .shownBy("REVIVE");
     }

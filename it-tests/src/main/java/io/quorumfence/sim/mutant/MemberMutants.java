@@ -42,7 +42,7 @@ final class MemberMutants {
                         .shared(
                                 "record/JoinRules.java",
                                 "if (record.retired().contains(host)) {",
-                                "if (life == null) {")
+                                "if (incarnation == null) {")
                         .shownBy("LEAVEDEAD"),
                 Mutant.of("leaves-beside-an-ignored-vm", "0120")
                         .core("Membership.java", "|| waits || !hasNoVm()) {", "|| waits) {")
@@ -74,7 +74,10 @@ final class MemberMutants {
 
     private static Mutant leavesWithoutAProof() {
         return Mutant.of("leaves-as-the-claimed-incarnation", "0120")
-                .shared("record/MemberRules.java", "underIntent ? life : entry.incarnation()", "entry.incarnation()")
+                .shared(
+                        "record/MemberRules.java",
+                        "underIntent ? incarnation : entry.incarnation()",
+                        "entry.incarnation()")
                 .shownBy("leaves-under-a-power-intent");
     }
 
@@ -107,19 +110,25 @@ final class MemberMutants {
 
     private static Mutant redeemsAsItGoesDown() {
         return Mutant.of("redeems-as-it-goes-down", "0202")
-                .core("Redemptions.java", "agent.local.goesDown() && !wait.deciding()", "agent.local.life() == null")
+                .core(
+                        "Redemptions.java",
+                        "agent.local.goesDown() && !wait.deciding()",
+                        "agent.local.incarnation() == null")
                 .shownBy("DOWNPERMIT");
     }
 
     private static Mutant awaitedWhileDown() {
         return Mutant.of("who-is-shut-down-is-awaited", "0202")
-                .shared("record/EndedLives.java", "(claim.isOwnWord() || isPromisedEnd(claim))", "isPromisedEnd(claim)")
+                .shared(
+                        "record/EndedIncarnations.java",
+                        "(claim.isOwnWord() || isPromisedEnd(claim))",
+                        "isPromisedEnd(claim)")
                 .shownBy("DOWN");
     }
 
     private static Mutant renewsElsewhere() {
         return Mutant.of("renews-where-it-never-joined", "14")
-                .core("Resume.java", "&& isKnown(s, s.local.requireLife())", "")
+                .core("Resume.java", "&& isKnown(s, s.local.requireIncarnation())", "")
                 .shownBy("OTHERSTORAGE");
     }
 

@@ -4,8 +4,8 @@ import java.util.List;
 
 /** What keeps a migration from harming its guest, and from holding other VMs up. */
 final class MigrationMutants {
-    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
-    private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/core/";
+    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/vm/core/";
+    private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/";
     private static final String ARRIVES_RUNNING = """
             ordered.isFinished = true;
             if (isAwaited && finish.answer() == SimTransfer.Answer.ARRIVES) {
@@ -21,7 +21,11 @@ final class MigrationMutants {
         return List.of(
                 planner("aborted-vm-tries-next-host", "Drains", "return Aborts.latest(entry).isEmpty()", "return true")
                         .shownBy("migration-aborted-by-hand"),
-                planner("aborted-evacuation-goes-on", "Evacuations", "&& !Aborts.barEvacuation(pass, entry)", "")
+                planner(
+                                "aborted-evacuation-goes-on",
+                                "maintenance/Evacuations",
+                                "&& !Aborts.barEvacuation(pass, entry)",
+                                "")
                         .shownBy("busy-guest-on-degraded-host"),
                 planner("silent-destination-bars-all", "Aborts", " && !failure.blamesDestination()", "")
                         .shownBy("migration-loses-its-link"),
@@ -57,11 +61,11 @@ final class MigrationMutants {
                         .shownBy("busy-guest-returns"),
                 agent("migration-is-never-aborted", "MigrationSupervisor", ".or(() -> reasonToAbort(nowMs))", "")
                         .shownBy("busy-guests-in-a-drain"),
-                agent("hung-switch-over-is-only-aborted", "Migration", "if (abort.disconnect())", "if (false)")
+                agent("hung-switch-over-is-only-aborted", "VmMover", "if (abort.disconnect())", "if (false)")
                         .shownBy("switch-over-loses-its-link"),
                 agent("throttle-is-never-limited", "MigrationSupervisor", "return isNew ?", "return false ?")
                         .shownBy("reading-guest-on-qemu-10"),
-                agent("new-agent-forgets-migration", "VmMover", "jobs.migrating.put(order.vm(), order);", "")
+                agent("new-agent-forgets-migration", "VmMover", "jobs.migrating.put(vm, order);", "")
                         .shownBy("busy-guest-agent-restarts"));
     }
 
@@ -74,13 +78,13 @@ final class MigrationMutants {
                         .shownBy("finish-answer-is-reset"),
                 agent(
                                 "failed-migration-releases",
-                                "SwitchOver",
+                                "VmMover",
                                 "OTHER -> decide(Outcome.STAYED)",
                                 "OTHER -> decide(Outcome.LEFT)")
                         .shownBy("finish-answer-is-reset"),
-                agent("held-guest-stays-paused", "SwitchOver", "handover.wasRunning() ?", "false ?")
+                agent("held-guest-stays-paused", "VmMover", "handover.wasRunning() ?", "false ?")
                         .shownBy("finish-outlives-libvirt"),
-                agent("new-agent-forgets-stale-copy", "HostRecovery", "scans, one).adopt()", "scans, one).hasTried()")
+                agent("new-agent-forgets-stale-copy", "VmMover", "(handover).adopt()", "(handover)")
                         .shownBy("finish-answer-is-reset"),
                 agent(
                                 "dead-source-releases",
@@ -105,13 +109,15 @@ final class MigrationMutants {
         return List.of(
                 planner("hung-qemu-keeps-its-turn", "Pass", ".filter(entry -> !isStuck(entry))", "")
                         .shownBy("qemus-stop-in-drain"),
-                agent("hung-qemu-keeps-its-job", "VmMover", "!jobs.stuck.contains(vm)", "true")
+                agent("hung-qemu-keeps-its-job", "VmMover", "!jobs.stuck.contains(other)", "true")
                         .shownBy("qemus-deadlock-in-drain"),
                 planner("hung-qemu-is-drained", "Drains", ".filter(entry -> !pass.isStuck(entry))", "")
                         .shownBy("qemu-deadlocks"),
                 agent("working-qemu-hangs", "Qemus", " || track.seen.progress() != seen.progress()", "")
                         .shownBy("qemu-takes-snapshot"),
-                agent("refusal-is-not-reported", "Refusals", "reasons = found", "reasons = Map.of()")
+                agent("own-refusal-counts", "Refusals", "any -> isTrialValid(entry)", "any -> true")
+                        .shownBy("own-libvirt-refuses-vm"),
+                agent("refusal-is-not-reported", "Refusals", "tried = found;", "")
                         .shownBy("libvirt-refuses-vm"));
     }
 

@@ -24,11 +24,11 @@ public record Mutant(
      *
      * @param directory relative to the repository's root
      * @param file the end of the path of exactly one file, at any depth below the directory
-     * @param find occurs exactly once
+     * @param find occurs exactly once, perhaps with other line breaks
      */
     public record Edit(String directory, String file, String find, String replace) {}
 
-    private static final String CORE = "host-agent/src/main/java/io/quorumfence/agent/core/";
+    private static final String CORE = "host-agent/src/main/java/io/quorumfence/agent/fencing/core/";
     private static final String SHARED = "shared-model/src/main/java/io/quorumfence/";
     static final String NATIVE = "host-agent/src/main/native/";
     private static final String MODEL = "it-tests/src/main/java/io/quorumfence/sim/";

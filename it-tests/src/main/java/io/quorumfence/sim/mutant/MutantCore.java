@@ -13,6 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -127,14 +130,26 @@ public final class MutantCore extends ClassLoader {
         for (Mutant.Edit edit : mutant.all()) {
             Path file = locate(mutant, edit, root);
             String before = texts.containsKey(file) ? texts.get(file) : Files.readString(file);
-            int at = before.indexOf(edit.find());
-            if (at < 0 || before.indexOf(edit.find(), at + 1) >= 0) {
+            List<MatchResult> found = occurrences(edit.find(), before);
+            if (found.size() != 1) {
                 throw new IllegalStateException(
                         "mutant " + mutant.name() + " does not apply once to " + edit.file() + ": " + edit.find());
             }
-            texts.put(file, before.replace(edit.find(), edit.replace()));
+            MatchResult at = found.get(0);
+            texts.put(file, before.substring(0, at.start()) + edit.replace() + before.substring(at.end()));
         }
         return texts;
+    }
+
+    /** Where the text stands as it is, or else with other line breaks, which the formatter chooses. */
+    private static List<MatchResult> occurrences(String text, String source) {
+        String pattern = source.contains(text)
+                ? Pattern.quote(text)
+                : Stream.of(text.strip().split("\\s+|(?<=\\()|(?=\\.)"))
+                        .filter(part -> !part.isEmpty())
+                        .map(Pattern::quote)
+                        .collect(Collectors.joining("\\s*"));
+        return Pattern.compile(pattern).matcher(source).results().toList();
     }
 
     private static List<Path> sources(Mutant mutant, Path root, Path into) throws IOException {

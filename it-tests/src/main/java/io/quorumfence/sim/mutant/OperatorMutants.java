@@ -14,10 +14,10 @@ final class OperatorMutants {
                                 "if (!entry.incarnation().equals(asked.life())) {",
                                 "if (asked.life().counter() < 0) {")
                         .coveredBecause("a word is only used for its own life")
-                        .core("Confirmations.java", ".filter(given -> given.life().equals(life))", "")
+                        .core("Confirmations.java", ".filter(given -> given.incarnation().equals(incarnation))", "")
                         .core(
                                 "Confirmations.java",
-                                "if (entry == null || !entry.incarnation().equals(given.life())) {",
+                                "if (entry == null || !entry.incarnation().equals(given.incarnation())) {",
                                 "if (entry == null) {")
                         .shownBy("WORDLIFE"),
                 Mutant.of("a-peers-sight-leaves-the-word", "0050")

@@ -17,7 +17,7 @@ final class PermitMutants {
                 permitElsewhereIgnored(),
                 redeemedEndsOnAWord(),
                 redeemedAfterItsBasis(),
-                proofOfAnOlderLife(),
+                proofOfAnOlderIncarnation(),
                 listCutShortIsAbsence(),
                 cutListHidesNothing(),
                 hookAsksForNoPermit(),
@@ -27,9 +27,9 @@ final class PermitMutants {
                 endsWithoutABarrier(),
                 endsUnderARestart(),
                 endsWithACancel(),
-                sightOfAnEarlierRun(),
+                viewOfAnEarlierRun(),
                 notKeptAgain(),
-                clearedLifeKeepsItsPermits(),
+                clearedIncarnationKeepsItsPermits(),
                 permitForASecondStart(),
                 unlistedIsGone(),
                 givenUpStays(),
@@ -62,7 +62,7 @@ final class PermitMutants {
                 .shownBy("CANCELLED");
     }
 
-    private static Mutant sightOfAnEarlierRun() {
+    private static Mutant viewOfAnEarlierRun() {
         return Mutant.of("sight-of-an-earlier-run", "11")
                 .core("LocalPermit.java", "firstList = OptionalLong.of(question);", "")
                 .shownBy("OLDSIGHT-OFF")
@@ -106,7 +106,7 @@ final class PermitMutants {
                 .shownBy("FULL");
     }
 
-    private static Mutant clearedLifeKeepsItsPermits() {
+    private static Mutant clearedIncarnationKeepsItsPermits() {
         return Mutant.of("cleared-life-keeps-its-permits", "11")
                 .core(
                         "VmEnds.java",
@@ -136,8 +136,8 @@ final class PermitMutants {
         return Mutant.of("word-covers-redeemed", "11")
                 .shared(
                         "record/PermitRules.java",
-                        "(ofThisLife && permit.stage() == PermitStage.GRANTED);",
-                        "ofThisLife;")
+                        "(ofThisIncarnation && permit.stage() == PermitStage.GRANTED);",
+                        "ofThisIncarnation;")
                 .within(300);
     }
 
@@ -169,7 +169,7 @@ final class PermitMutants {
                 .shownBy("TWICE");
     }
 
-    private static Mutant proofOfAnOlderLife() {
+    private static Mutant proofOfAnOlderIncarnation() {
         return Mutant.of("proof-of-an-older-life", "3")
                 .shared(
                         "record/PermitRules.java",

@@ -21,8 +21,8 @@ final class PlacementMutants {
     }
 
     private static Mutant of(String name, String type, String find, String replace) {
-        Mutant.Edit edit = new Mutant.Edit(
-                "coordinator/src/main/java/io/quorumfence/coordinator/core/", type + ".java", find, replace);
+        Mutant.Edit edit =
+                new Mutant.Edit("coordinator/src/main/java/io/quorumfence/coordinator/", type + ".java", find, replace);
         return new Mutant(name, "PLACEMENT", "", 0, List.of(edit), "", List.of());
     }
 }

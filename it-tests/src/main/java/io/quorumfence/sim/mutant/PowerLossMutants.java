@@ -35,7 +35,7 @@ final class PowerLossMutants {
                 Mutant.of("intent-too-late-for-an-off", "I7")
                         .core(
                                 "PowerMethod.java",
-                                "offDeadlineNs(rivals.time(), nowNs + s.lanes.beatGapNs()).isEmpty()",
+                                "offDeadlineNs(rivals.time(), nowNs + s.workers.beatGapNs()).isEmpty()",
                                 "false")
                         .shownBy("loss-bmc-times-out"));
     }

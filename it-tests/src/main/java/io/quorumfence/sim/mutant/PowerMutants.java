@@ -2,7 +2,7 @@ package io.quorumfence.sim.mutant;
 
 import java.util.List;
 
-/** What the power rung refuses. */
+/** What the power method refuses. */
 final class PowerMutants {
     private PowerMutants() {}
 
@@ -80,7 +80,7 @@ final class PowerMutants {
                 .core(
                         "Ladder.java",
                         "power.mayProve(nowNs)",
-                        "power.mayProve(nowNs) || proven.proof().rung() == Rung.POWER")
+                        "power.mayProve(nowNs) || proven.proof().rung() == FencingMethod.POWER")
                 .shownBy("POWERCUT");
     }
 
@@ -105,7 +105,7 @@ final class PowerMutants {
 
     private static Mutant intentOutlivesItsHolder() {
         return Mutant.of("intent-outlives-its-holder", "9")
-                .shared("record/PowerRules.java", " || EndedLives.isEnded(record, holder)", "")
+                .shared("record/PowerRules.java", " || EndedIncarnations.isEnded(record, holder)", "")
                 .shownBy("orphan-intent");
     }
 

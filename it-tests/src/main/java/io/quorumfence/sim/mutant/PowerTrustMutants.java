@@ -34,7 +34,7 @@ final class PowerTrustMutants {
                         .core(TRUST, "trusted.addAll(memory.trusted());", "")
                         .shownBy("bmc-forgotten"),
                 Mutant.of("distrust-of-a-peer-ignored", "29")
-                        .core(TRUST, "distrustedByPeer.put(host, life);", "")
+                        .core(TRUST, "distrustedByPeer.put(host, incarnation);", "")
                         .shownBy("false-off-seen-by-one"),
                 Mutant.of("short-off-passes-a-hold", "29")
                         .core("FenceDevices.java", "!awaitsHold && ", "")
@@ -44,7 +44,7 @@ final class PowerTrustMutants {
                         .shownBy("false-off-restarted"),
                 Mutant.of("restarted-device-believed-under-a-claim", "29")
                         .core("PowerMethod.java", "offs == 0 && trust.mayHaveRestarted(work.suspect)", "false")
-                        .core("PowerMethod.java", "devices.isDoubtful(work.suspect, work.life, nowNs)", "false")
+                        .core("PowerMethod.java", "devices.isDoubtful(work.suspect, work.incarnation, nowNs)", "false")
                         .shownBy("false-off-restarted-late"),
                 Mutant.of("cleared-device-not-asked", "29")
                         .core("FenceDevices.java", "tryUnjudged(entry, out);", "")
@@ -102,7 +102,7 @@ final class PowerTrustMutants {
                         .shownBy("off-by-operator-later"),
                 Mutant.of("switched-on-though-confirmed", "9")
                         .core(SWITCHED, "confirmations.has(host)", "false")
-                        .core(SWITCHED, "isProvenBy(proven, List.of(Rung.OPERATOR))", "false")
+                        .core(SWITCHED, "isProvenBy(proven, List.of(FencingMethod.OPERATOR))", "false")
                         .shownBy("off-confirmed"),
                 Mutant.of("switched-on-in-a-shutdown", "9")
                         .core(SWITCHED, " && !wasShuttingDown(work)", "")

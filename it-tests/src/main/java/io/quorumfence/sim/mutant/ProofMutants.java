@@ -17,7 +17,7 @@ final class ProofMutants {
                 ageNotCapped(),
                 goneWithoutAnAge(),
                 silentBeforeItWasBorn(),
-                termsOfAnotherLife(),
+                termsOfAnotherIncarnation(),
                 weakestTermsIgnored(),
                 latchedTermsIgnored(),
                 latchedHeirPromisesNothing(),
@@ -104,7 +104,7 @@ final class ProofMutants {
                 .shownBy("BORN");
     }
 
-    private static Mutant termsOfAnotherLife() {
+    private static Mutant termsOfAnotherIncarnation() {
         return Mutant.of("terms-of-another-life", "4")
                 .core(
                         "Witness.java",
@@ -215,8 +215,8 @@ final class ProofMutants {
         return Mutant.of("acknowledges-unverified", "10")
                 .core(
                         "Pill.java",
-                        "return gone ? latch.told().filter(token -> knows(token)) : Optional.empty();",
-                        "return local.phase() == HostPhase.LATCHED ? latch.told() : Optional.empty();")
+                        "return gone ? leaseExpiry.told().filter(token -> knows(token)) : Optional.empty();",
+                        "return local.phase() == HostPhase.LATCHED ? leaseExpiry.told() : Optional.empty();")
                 .shownBy("PILL-D");
     }
 }

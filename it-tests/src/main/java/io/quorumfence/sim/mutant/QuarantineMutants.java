@@ -31,7 +31,7 @@ final class QuarantineMutants {
                         .core(
                                 "Joining.java",
                                 "        quarantine.joined(record, out); // first:",
-                                "        out.command(new LocalCommand.StoreIncarnation(life, true));\n"
+                                "        out.command(new LocalCommand.StoreIncarnation(incarnation, true));\n"
                                         + "        quarantine.joined(record, out); // first:")
                         .shownBy("UNRELEASED2"),
                 Mutant.of("quarantine-waits-for-the-journal", "0050")

@@ -12,11 +12,20 @@ final class ReactionMutants {
     }
 
     private static List<Mutant> disabling() {
-        String planner = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
+        String planner = "coordinator/src/main/java/io/quorumfence/coordinator/recovery/core/";
         return List.of(
                 Mutant.of("disabled-keeps-its-claim", "32")
-                        .core("Declaration.java", "s.context.isDisabled() &&", "nowNs == 0 &&")
+                        .core("Declaration.java", "known.witnesses.abstains(work.suspect) &&", "nowNs == 0 &&")
                         .shownBy("disable-amid-failover"),
+                Mutant.of("disabled-ignores-the-operator", "32")
+                        .core("Witnesses.java", "isShadow() && !confirmations.has(suspect)", "isShadow()")
+                        .shownBy("disable-and-confirm"),
+                Mutant.of("disabled-promises-unasked", "32")
+                        .core("Witness.java", "abstains.test(wanted.suspect())", "false")
+                        .shownBy("disable-missed-by-claimer"),
+                Mutant.of("watchdog-never-idles", "32")
+                        .core("CoreView.java", "return own.isShadow() &&", "return false &&")
+                        .shownBy("disable-stall"),
                 Mutant.of("disabled-needs-peers", "32")
                         .core("ArmingRules.java", "s.context.isDisabled() ||", "")
                         .shownBy("disable-last-of-two"),
@@ -29,11 +38,18 @@ final class ReactionMutants {
                 Mutant.of("disabled-plans-restarts", "32")
                         .and(new Mutant.Edit(planner, "Precedence.java", "pass.facts.disabled()", "false"))
                         .shownBy("disable-amid-failover"),
+                Mutant.of("disabled-starts-nothing", "32")
+                        .and(new Mutant.Edit(
+                                "host-agent/src/main/java/io/quorumfence/agent/vm/core/",
+                                "VmStarter.java",
+                                "!intents.starts(order.vm(), agenda.nowNs)",
+                                "true"))
+                        .shownBy("disable-and-confirm"),
                 Mutant.of("disabled-migrates-on", "32")
                         .and(new Mutant.Edit(
-                                "host-agent/src/main/java/io/quorumfence/agent/recovery/core/",
-                                "HostRecovery.java",
-                                "agenda.cell().disabled()",
+                                "host-agent/src/main/java/io/quorumfence/agent/vm/core/",
+                                "Agenda.java",
+                                "cell().disabled()",
                                 "false"))
                         .shownBy("disable-amid-drain"));
     }
@@ -70,11 +86,7 @@ final class ReactionMutants {
                                 "sameBoot && found.actedNs() < 0")
                         .shownBy("RESTART"),
                 Mutant.of("shadow-acts", "0006")
-                        .core(
-                                "Declarations.java",
-                                "if (s.context.isShadow()) {",
-                                "if (s.context.isShadow() && nowNs == 0) {")
-                        .core("Witness.java", "if (context.isShadow()) {", "if (context.isShadow() && nowNs == 0) {")
+                        .core("Witnesses.java", "s.context.isShadow() && !confirmations.has(suspect)", "false")
                         .shownBy("SHADOW"));
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 /** What keeps a rolling reboot from costing a VM. */
 final class RebootMutants {
 
-    private static final String CORE = "coordinator/src/main/java/io/quorumfence/coordinator/core/reboot/";
+    private static final String CORE = "coordinator/src/main/java/io/quorumfence/coordinator/reboot/core/";
 
     private RebootMutants() {}
 

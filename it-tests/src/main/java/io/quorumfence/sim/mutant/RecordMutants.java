@@ -18,7 +18,7 @@ final class RecordMutants {
                 stormWindow("storm-window-ends-early", " / 2"),
                 stormWindow("storm-window-ends-late", " * 2"),
                 Mutant.of("storm-window-begins-anew", "15")
-                        .core("FirstSights.java", "aged.has(claim) || ", "")
+                        .core("FirstSeenTimes.java", "aged.has(claim) || ", "")
                         .shownBy("storm-after-reboot"),
                 secondClaim(),
                 claimedClaimers(),
@@ -31,15 +31,15 @@ final class RecordMutants {
                 oldStorageSaysNothing(),
                 looksOnceAfterBoot(),
                 writesRightAfterBoot(),
-                unjoinedLivesShowThemselves(),
+                unjoinedIncarnationsShowThemselves(),
                 Mutant.of("hosts-join-in-turn", "3")
                         .shared("record/Requests.java", "joins.isEmpty() ||", "true ||")
                         .shownBy("join-together"),
                 Mutant.of("join-request-right-after-boot", "5")
                         .core(
                                 "replica/BallotIo.java",
-                                "mayWrite ? replica.register.want(lane.id()) : Optional.empty()",
-                                "replica.register.want(lane.id())"
+                                "mayWrite ? replica.register.want(worker.id()) : Optional.empty()",
+                                "replica.register.want(worker.id())"
                                         + ".filter(w -> mayWrite || !(w instanceof RegisterWant.Round))")
                         .shownBy("join-request-early"),
                 Mutant.of("late-join-request-counts", "3")
@@ -89,8 +89,8 @@ final class RecordMutants {
         return Mutant.of("gone-after-it-joined", "3")
                 .shared(
                         "record/JoinRules.java",
-                        "draft.put(new HostEntry(host, life, false));",
-                        "draft.put(new HostEntry(host, life, before != null && before.gone()));")
+                        "draft.put(new HostEntry(host, incarnation, false));",
+                        "draft.put(new HostEntry(host, incarnation, before != null && before.gone()));")
                 .shownBy("H3");
     }
 
@@ -101,7 +101,7 @@ final class RecordMutants {
                         "draft.put(new HostEntry(entry.host(), entry.incarnation(), true));",
                         "draft.put(entry);")
                 .coveredBecause("who was proven by time counts as promised, gone or not")
-                .core("Promises.java", "promised.addAll(EndedLives.of(record));", "")
+                .core("Promises.java", "promised.addAll(EndedIncarnations.of(record));", "")
                 .shownBy("H16");
     }
 
@@ -132,7 +132,7 @@ final class RecordMutants {
                 .shared(
                         "record/ClaimRules.java",
                         "|| record.gone().contains(claimer)\n                || record.standingClaimOn(claimer,"
-                                + " life).isPresent();",
+                                + " incarnation).isPresent();",
                         "|| record.gone().contains(claimer);")
                 .shownBy("MUTUAL");
     }
@@ -141,7 +141,7 @@ final class RecordMutants {
         return Mutant.of("proof-of-another-epoch", "15")
                 .shared(
                         "record/ClaimRules.java",
-                        "if (proof.rung() == Rung.TIME && wish.epoch() != record.epoch()) {",
+                        "if (proof.rung() == FencingMethod.TIME && wish.epoch() != record.epoch()) {",
                         "if (wish.epoch() < 0) {")
                 .coveredBecause("who joins after the claim is bound by it, so no count can grow against the proof")
                 .core(
@@ -202,19 +202,25 @@ final class RecordMutants {
 
     private static Mutant looksOnceAfterBoot() {
         return Mutant.of("looks-once-after-boot", "19")
-                .model("SimLane.java", "host.after(WATCHED_BEATS * beatNs(), () -> openFirst(mine, true));", "open();")
+                .model(
+                        "SimWorker.java",
+                        "host.after(WATCHED_BEATS * beatNs(), () -> openFirst(mine, true));",
+                        "open();")
                 .shownBy("RESTOREDNOW");
     }
 
     private static Mutant writesRightAfterBoot() {
         return Mutant.of("writes-right-after-boot", "5")
-                .core("LaneScheduler.java", ">= s.context.timing().flightNs();", ">= 0;")
+                .core("WorkerScheduler.java", ">= s.context.timing().flightNs();", ">= 0;")
                 .shownBy("H8");
     }
 
-    private static Mutant unjoinedLivesShowThemselves() {
+    private static Mutant unjoinedIncarnationsShowThemselves() {
         return Mutant.of("unjoined-lives-show-themselves", "0010")
-                .core("LocalHost.java", "return life != null && phase != HostPhase.JOINING;", "return life != null;")
+                .core(
+                        "LocalHost.java",
+                        "return incarnation != null && phase != HostPhase.JOINING;",
+                        "return incarnation != null;")
                 .shownBy("REUSE");
     }
 

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** What the recovery planner needs to bring VMs back, and what gets many permits through slow storage. */
 final class RecoveryMutants {
-    private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/core/";
+    private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/";
 
     private RecoveryMutants() {}
 

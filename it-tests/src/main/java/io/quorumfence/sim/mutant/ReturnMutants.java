@@ -4,9 +4,9 @@ import java.util.List;
 
 /** What returns VMs to their hosts, and what keeps them from moving when nobody wants that. */
 final class ReturnMutants {
-    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
+    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/vm/core/";
     private static final String MODEL = "shared-model/src/main/java/io/quorumfence/model/recovery/";
-    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
+    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/recovery/core/";
 
     private ReturnMutants() {}
 

@@ -86,7 +86,7 @@ final class SiblingMutants {
                         .core("VettedSiblings.java", "vetted.indexOf(peer) : vetted.size()", "1 : 0")
                         .shownBy("SIBLING-VETTED"),
                 Mutant.of("late-shells-are-not-told", "I5")
-                        .core("Latch.java", "out.command(new LocalCommand.StoreSpent(below));", "")
+                        .core("LeaseExpiry.java", "out.command(new LocalCommand.StoreSpent(below));", "")
                         .shownBy("SIBLING-HELPER"),
                 Mutant.of("late-shells-strike", "I5")
                         .model("SimSsh.java", "if (token.value() < target.tmpfs.spentBelow) {", "if (token == null) {")

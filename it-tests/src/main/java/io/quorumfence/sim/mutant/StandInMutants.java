@@ -44,7 +44,7 @@ final class StandInMutants {
                         .core("LeaseState.java", "Math.max(sequence + 1, nowNs)", "sequence + 1")
                         .shownBy("stall-then-hold"),
                 Mutant.of("woken-agent-trusts-its-beats", "21")
-                        .core("BesideStandIn.java", "s.lanes.forgetTerms();", "")
+                        .core("BesideStandIn.java", "s.workers.forgetTerms();", "")
                         .shownBy("stall-before-beat"),
                 Mutant.of("woken-agent-ignores-renewals", "21")
                         .core("BesideStandIn.java", "if (renewed) {", "if (nowNs < 0) {")
@@ -109,7 +109,7 @@ final class StandInMutants {
                         .model("SimStandIn.java", "Stream.of(promise)", "Stream.<Promise>empty()")
                         .shownBy("agentless-promise-agent"),
                 Mutant.of("promise-is-not-in-the-brief", "21")
-                        .model("SimStandIn.java", "amended = rule.copyBrief();", "")
+                        .model("SimStandIn.java", "amended = rule.copyHandover();", "")
                         .shownBy("agentless-promise-restart"));
     }
 

@@ -5,13 +5,13 @@ import java.util.stream.Stream;
 
 /** What stops guests and the cell, and what keeps that from costing a VM. */
 final class StopMutants {
-    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
-    private static final String CORE = "coordinator/src/main/java/io/quorumfence/coordinator/core/";
+    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/vm/core/";
+    private static final String CORE = "coordinator/src/main/java/io/quorumfence/coordinator/";
 
     private StopMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofGuests(), ofCell(), ofMissedOrders(), ofCoordinator())
+        return Stream.of(ofGuests(), ofCell(), ofMissedOrders(), ofCoordinator(), withoutAgents())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -22,21 +22,21 @@ final class StopMutants {
                         "stop-pressed-once",
                         AGENT,
                         "GuestStops",
-                        "notBeforeNs.put(step, nowNs + REPEAT_NS);",
+                        "notBeforeNs.put(step, agenda.nowNs + REPEAT_NS);",
                         "",
                         "stop-missed-button"),
                 of(
                         "overdue-guest-destroyed",
                         AGENT,
                         "GuestStops",
-                        "(stop.order.destroys() ? DESTROY_NS : 0)",
+                        "(stop.order().destroys() ? DESTROY_NS : 0)",
                         "DESTROY_NS",
                         "stop-ignored"),
                 of(
                         "stop-orders-forgotten",
                         AGENT,
                         "GuestStops",
-                        "jobs.stopping.putIfAbsent(stop.order.vm(), stop)",
+                        "jobs.stopping.putIfAbsent(stop.order().vm(), stop)",
                         "{}",
                         "maintenance-restart-new-agent"),
                 of(
@@ -61,7 +61,7 @@ final class StopMutants {
                         "guests-stop-in-any-order",
                         AGENT,
                         "CellShutdown",
-                        " && order.isDue(entry, elapsed)",
+                        " && elapsed >= order.turn(entry)",
                         "",
                         "cell-shutdown-in-order"),
                 of(
@@ -89,14 +89,14 @@ final class StopMutants {
                         "cancelled-shutdown-destroys",
                         AGENT,
                         "CellShutdown",
-                        "stops.cancelCellShutdown(nowNs);",
+                        "spareGuests(nowNs);",
                         "",
                         "cell-shutdown-cancelled"));
     }
 
     private static List<Mutant> ofMissedOrders() {
         return List.of(
-                of("missed-shutdown-restarts", CORE, "recovery/Stops", "recorded > over", "false", "shutdown-undone"),
+                of("missed-shutdown-restarts", CORE, "Stops", "recorded > over", "false", "shutdown-undone"),
                 of(
                         "missed-shutdown-autostarts",
                         AGENT,
@@ -119,12 +119,12 @@ final class StopMutants {
                         "false",
                         "shutdown-one-stays-dead"),
                 of("cancellation-forgotten", AGENT, "ShutdownBinding", "saved.over", "0", "shutdown-overruled"),
-                of("shutdown-end-not-relayed", CORE, "recovery/Stops", "own < over", "false", "cancel-missed"),
+                of("shutdown-end-not-relayed", CORE, "Stops", "own < over", "false", "cancel-missed"),
                 of("cancelled-order-restarts", AGENT, "VmTracker", "stop.isWithdrawn()", "false", "cancel-lingers"),
                 of(
                         "cancel-drops-owners-order",
                         AGENT,
-                        "GuestStops",
+                        "CellShutdown",
                         "order.destroys() && order.plan() != null",
                         "order.destroys()",
                         "cancel-spares-owner"));
@@ -132,48 +132,67 @@ final class StopMutants {
 
     private static List<Mutant> ofCoordinator() {
         return List.of(
-                of(
-                        "first-host-takes-all",
-                        CORE,
-                        "recovery/lifecycle/PlannedWaits",
-                        "< BOOT_NS",
-                        "< 0",
-                        "cell-shutdown-by-priority"),
+                of("first-host-takes-all", CORE, "PlannedWaits", "< BOOT_NS", "< 0", "cell-shutdown-by-priority"),
                 of(
                         "guest-stopped-without-room",
                         CORE,
-                        "recovery/maintenance/MaintenanceStops",
+                        "MaintenanceStops",
                         "destination.isEmpty()",
                         "false",
                         "maintenance-restart-no-room"),
                 of(
                         "stopping-guest-loses-room",
                         CORE,
-                        "recovery/maintenance/MaintenanceStops",
+                        "MaintenanceStops",
                         "pass.placer.place(",
                         "pass.placer.choose(",
                         "maintenance-restart-keeps-room"),
                 of(
                         "restarted-vm-migrates-back",
                         CORE,
-                        "recovery/maintenance/Returns",
+                        "Returns",
                         "MaintenanceStops.applyTo(pass.catalog, entry)",
                         "false",
                         "maintenance-restart-drained"),
                 of(
                         "cell-shutdown-alarms",
                         CORE,
-                        "notify/Notifier",
+                        "Notifier",
                         "ShutdownDrafts.explains(draft, now)",
                         "false",
                         "cell-shutdown-is-quiet"),
                 of(
                         "cell-start-alarms",
                         CORE,
-                        "notify/RestartDrafts",
+                        "RestartDrafts",
                         "explained.addAll(now.cell().plannedStops());",
                         "",
                         "cell-start-is-quiet"));
+    }
+
+    private static List<Mutant> withoutAgents() {
+        return List.of(
+                of(
+                        "stopped-agent-not-started",
+                        CORE,
+                        "shutdown/AgentlessHosts",
+                        "host.guests().isEmpty() ?",
+                        "true ?",
+                        "shutdown-stopped-agent"),
+                of(
+                        "agentless-host-goes-first",
+                        CORE,
+                        "shutdown/AgentlessHosts",
+                        "&& isLast ?",
+                        "?",
+                        "shutdown-broken-agent"),
+                of(
+                        "agentless-host-ignores-cancel",
+                        CORE,
+                        "shutdown/AgentlessHosts",
+                        "cell.state().equals(\"cancelled\")",
+                        "false",
+                        "cancel-broken-agent"));
     }
 
     private static Mutant of(String name, String directory, String type, String find, String replace, String script) {

@@ -45,13 +45,13 @@ final class StorageMutants {
                         .core("LastWrites.java", "nowNs + s.timing.flightNs(), ok)", "nowNs, ok)")
                         .shownBy("LOSTKILLED"),
                 Mutant.of("a-lane-that-ended-shows-all-writes", "0193")
-                        .core("StorageDesk.java", "s.disks.laneShutForGood(lane, nowNs);", "")
+                        .core("StorageDesk.java", "s.disks.workerShutForGood(worker, nowNs);", "")
                         .shownBy("LOSTRESTORED"),
                 Mutant.of("a-lane-that-ended-is-waited-for", "0193")
                         .core("LastWrites.java", ".filter(due -> !hasLanded(s, due, nowNs))", "")
                         .shownBy("LOSTRESTORED"),
                 Mutant.of("a-fence-forgets-last-writes", "0193")
-                        .core("Latch.java", "|| disks.holdsWrites();", ";")
+                        .core("LeaseExpiry.java", "|| disks.holdsWrites();", ";")
                         .shownBy("LOSTFENCED"),
                 Mutant.of("a-latch-forgets-what-others-killed", "0193")
                         .core("VmDisks.java", "LastWrites.stopped(s, nowNs);", "")

@@ -9,10 +9,10 @@ final class SurvivorMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("ended-lives-owe-a-promise", "0196")
-                        .core("Promises.java", "promised.addAll(EndedLives.of(record));", "")
+                        .core("Promises.java", "promised.addAll(EndedIncarnations.of(record));", "")
                         .shownBy("LASTOF3"),
                 Mutant.of("ended-lives-owe-an-opinion", "0196")
-                        .shared("record/EndedLives.java", "living.removeAll(of(record));", "")
+                        .shared("record/EndedIncarnations.java", "living.removeAll(of(record));", "")
                         .shownBy("LASTOF3"),
                 Mutant.of("who-counted-alone-is-left-alone", "15")
                         .core(
@@ -28,16 +28,19 @@ final class SurvivorMutants {
                         .core("Promises.java", "witnesses.isWaived(work.suspect, other)", "false")
                         .shownBy("PAIRLAST"),
                 Mutant.of("ended-lives-are-to-be-reached", "0196")
-                        .core("Fitness.java", "&& !EndedLives.isEnded(record, peer.host());", ";")
+                        .core("Fitness.java", "&& !EndedIncarnations.isEnded(record, peer.host());", ";")
                         .shownBy("LASTOF3"),
                 Mutant.of("a-shell-ends-a-life", "0196")
-                        .shared("record/EndedLives.java", "rung == Rung.TIME || rung == Rung.PILL", "true")
+                        .shared(
+                                "record/EndedIncarnations.java",
+                                "method == FencingMethod.TIME || method == FencingMethod.PILL",
+                                "true")
                         .shownBy("H1a"),
                 awaitedWithoutStorages(),
                 noWitnessWithoutStorages(),
                 learnsFromStoragesOnly(),
-                aLaterLifeHasEndedToo(),
-                endedLivesHaveNoAge(),
+                aLaterIncarnationHasEndedToo(),
+                endedIncarnationsHaveNoAge(),
                 theDeadWaitForOneAnother(),
                 aNewcomerAlwaysCounts(),
                 shownAtNoTime(),
@@ -52,7 +55,7 @@ final class SurvivorMutants {
         return Mutant.of("a-host-without-storages-is-awaited-there", "0200")
                 .core(
                         "FailureDetector.java",
-                        "                    && !storageless.isWithout(other, lane.id(), windowNs, nowNs)",
+                        "                    && !storageless.isWithout(other, worker.id(), windowNs, nowNs)",
                         "")
                 .shownBy("BLINDTHIRD");
     }
@@ -69,17 +72,17 @@ final class SurvivorMutants {
                 .shownBy("BLINDTHIRD");
     }
 
-    private static Mutant aLaterLifeHasEndedToo() {
+    private static Mutant aLaterIncarnationHasEndedToo() {
         return Mutant.of("a-later-life-has-ended-too", "0196")
                 .shared(
-                        "record/EndedLives.java",
+                        "record/EndedIncarnations.java",
                         "record.standingClaimOn(host, entry.incarnation())",
                         "record.claims().stream().filter(one -> one.suspect().equals(host))\n"
                                 + "                        .reduce((a, b) -> b)")
                 .shownBy("COMESBACK");
     }
 
-    private static Mutant endedLivesHaveNoAge() {
+    private static Mutant endedIncarnationsHaveNoAge() {
         return Mutant.of("ended-lives-have-no-age", "0196")
                 .core(
                         "TimeMethod.java",

@@ -67,6 +67,15 @@ public final class CommandDraw {
         return plain.with(List.copyOf(faults));
     }
 
+    static Fault migration(Schedule plain, SplittableRandom random) {
+        return new Fault(
+                Kind.QF_MIGRATE,
+                Schedule.WARM_UP_NS + random.nextLong(plain.faultsUntilNs() - Schedule.WARM_UP_NS),
+                Fault.FOR_GOOD,
+                random.nextInt(plain.configs().size()),
+                1 + random.nextInt(plain.vms()) + VMS_MAX * random.nextInt(1_000));
+    }
+
     /** One or two outside the cell. In half of the seeds another shares a host's networks, and dies with it. */
     public static void startCoordinators(long seed, SimCell cell, SimRecovery recovery) {
         SplittableRandom random = new SplittableRandom((seed ^ SALT) + 1);

@@ -62,7 +62,7 @@ public record Fault(Kind kind, long atNs, long forNs, int host, int other, Optio
         UPGRADE,
         /** An operator gives back the newest open permit, whoever may be about to use it. */
         PERMIT_ENDED,
-        /** An operator sees that it has no power, and tells every agent that the life on his screen is dead. */
+        /** An operator sees that it has no power, and tells every agent that the incarnation on his screen is dead. */
         CONFIRM_DEAD,
         /** A storage as it is now comes back later: a snapshot, a restored backup. */
         STORAGE_GOES_BACK,

@@ -90,7 +90,7 @@ final class FaultPlan {
         return List.copyOf(faults);
     }
 
-    /** Each meets what those before have left: later lives, spent tokens, other counts, VMs on other hosts. */
+    /** Each meets what those before have left: later incarnations, spent tokens, other counts, VMs on other hosts. */
     private void oneAfterTheOther(long start, int incidents) {
         long at = start;
         for (int i = 1; i < incidents; i++) {

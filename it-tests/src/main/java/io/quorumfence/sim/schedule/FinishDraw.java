@@ -4,6 +4,8 @@ import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimRecovery;
 import io.quorumfence.sim.world.SimTransfer.Answer;
 import io.quorumfence.sim.world.SimTransfer.Finish;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** Faults in the last step of the migrations that recovery orders. Drawn from its own sequence. */
@@ -17,6 +19,19 @@ public final class FinishDraw {
     private static final long RETRY_NS = 18 * SECOND_NS;
 
     private FinishDraw() {}
+
+    /** In one of six cells with the guide's settings, an operator migrates a VM twice while the faults last. */
+    static Schedule withMigrations(Schedule plain) {
+        SplittableRandom random = new SplittableRandom((plain.seed() ^ SALT) + 1);
+        if (!plain.installed() || random.nextInt(6) > 0) {
+            return plain;
+        }
+        List<Fault> faults = new ArrayList<>(plain.faults());
+        for (int left = 2; left > 0; left--) {
+            faults.add(CommandDraw.migration(plain, random));
+        }
+        return plain.with(List.copyOf(faults));
+    }
 
     /** While the faults last, one migration in two loses its answer, or the way to the destination's libvirt. */
     public static void addTo(Schedule schedule, SimCell cell, SimRecovery recovery) {

@@ -5,7 +5,7 @@ import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.config.Profile;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.sim.world.ConfigChange;
@@ -35,9 +35,9 @@ public final class GuideSettings {
     }
 
     private static FenceLadder bmcs(List<HostId> hosts) {
-        Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
-        hosts.forEach(host -> rungs.put(
-                host, new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, true, true)));
-        return new FenceLadder(rungs, Duration.ofSeconds(5), Duration.ofSeconds(8));
+        Map<HostId, FenceLadder.Methods> methods = new HashMap<>();
+        hosts.forEach(host -> methods.put(
+                host, new FenceLadder.Methods(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, true, true)));
+        return new FenceLadder(methods, Duration.ofSeconds(5), Duration.ofSeconds(8));
     }
 }

@@ -101,7 +101,7 @@ public final class Injector {
                 host.after(fault.forNs(), host.keeper::resume);
             }
             case KEEPER_DEATH -> host.keeper.die();
-            case LANE_DEATH -> host.lanes.get(fault.other()).kill();
+            case LANE_DEATH -> host.workers.get(fault.other()).kill();
             case VM_STOPS -> stopVm(host);
             case CONFIG_CHANGE -> host.reconfigure(ConfigChange.values()[fault.other()], fault.forNs());
             case ROLLING_CHANGE -> roll(fault);

@@ -23,7 +23,7 @@ final class PowerDraw {
         if (random.nextInt(3) > 0) {
             return plain;
         }
-        Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
+        Map<HostId, FenceLadder.Methods> methods = new HashMap<>();
         FenceLadder.Span shell = span();
         FenceLadder.Span power = span();
         List<HostId> powered = plain.get(0).hosts().stream()
@@ -32,9 +32,9 @@ final class PowerDraw {
         Duration timeout = Duration.ofMillis(1_500 + random.nextLong(4_000));
         boolean switchOn = random.nextBoolean();
         for (HostId host : plain.get(0).hosts()) {
-            rungs.put(host, new FenceLadder.Rungs(powered.contains(host), shell, power, false, switchOn));
+            methods.put(host, new FenceLadder.Methods(powered.contains(host), shell, power, false, switchOn));
         }
-        FenceLadder ladder = new FenceLadder(rungs, Duration.ofSeconds(1), timeout);
+        FenceLadder ladder = new FenceLadder(methods, Duration.ofSeconds(1), timeout);
         return plain.stream().map(one -> one.climbing(ladder)).toList();
     }
 

@@ -120,7 +120,7 @@ public record Schedule(
         Schedule plain = seed % 3 == 0 && wish.allowsInstalled()
                 ? new InstalledDraw(seed, wish.hosts()).draw()
                 : varied(seed, wish);
-        return wish.commands() ? CommandDraw.addedTo(plain) : plain;
+        return wish.commands() ? CommandDraw.addedTo(plain) : FinishDraw.withMigrations(plain);
     }
 
     /** How many storages its change of storages adds. */

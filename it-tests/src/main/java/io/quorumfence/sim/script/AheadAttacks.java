@@ -32,7 +32,7 @@ import java.util.function.Function;
 /**
  * Schedules about what the core has not built yet, or only half: changes of the members. A record that a
  * later version would write is put on the storages, and this version has to refuse what it cannot judge. And blocks
- * that are torn, with the bytes that the lanes write.
+ * that are torn, with the bytes that the workers write.
  */
 final class AheadAttacks {
     private static final VmId ANOTHER = new VmId(new UUID(7, 8));
@@ -145,10 +145,10 @@ final class AheadAttacks {
         stage.slow(3, 0);
         SimHost dead = stage.h(3);
         PermitAttacks.ask(stage, ANOTHER, 1, 3);
-        if (!stage.await(2_000, () -> dead.lanes.get(0).ballotUnderWay().isPresent())) {
+        if (!stage.await(2_000, () -> dead.workers.get(0).ballotUnderWay().isPresent())) {
             throw new IllegalStateException("h3 decides nothing");
         }
-        BallotBlock newer = dead.lanes.get(0).ballotUnderWay().orElseThrow();
+        BallotBlock newer = dead.workers.get(0).ballotUnderWay().orElseThrow();
         BallotBlock older = stage.cell.storages().get(0).ballot(dead.id);
         stage.powerOff(3);
         StorageBlocks blocks = blocks(stage);
@@ -183,12 +183,12 @@ final class AheadAttacks {
         return new StorageBlocks(MacKeys.of(MacKey.ofHex("ab".repeat(32))), header);
     }
 
-    /** One copy of an entry, as a lane writes it. */
+    /** One copy of an entry, as a worker writes it. */
     private interface Seal {
         BlockWrite of(int copy, long number);
     }
 
-    /** A lane writes one copy behind the other; the power goes at any sector of either, or within its first. */
+    /** A worker writes one copy behind the other; the power goes at any sector of either, or within its first. */
     private static <T> boolean isReadAtEveryCut(Seal older, Seal newer, Function<ByteBuffer, Slot<T>> open) {
         int size = older.of(0, 8).bytes().length;
         byte[] pair = new byte[Layout.COPIES * size];

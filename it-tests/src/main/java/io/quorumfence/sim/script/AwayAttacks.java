@@ -48,7 +48,7 @@ final class AwayAttacks {
     }
 
     private static void mustBeHeld(RecoveryStage cell) {
-        cell.within(RETURN_MS, () -> cell.recovery.outlook(VM).startsWith("held catalog-behind"), "it is not held");
+        cell.within(RETURN_MS, () -> cell.recovery.status(VM).startsWith("held catalog-behind"), "it is not held");
         cell.run(2 * START_MS);
         cell.stage.must(!cell.runs(VM), "DEFINITION", "the VM runs as " + cell.live());
     }

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.protocol.CellStatus;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimOperators;

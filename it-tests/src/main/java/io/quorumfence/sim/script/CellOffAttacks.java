@@ -22,12 +22,17 @@ import java.util.stream.Stream;
 final class CellOffAttacks {
     private static final long DEADLINE_MS = 60_000;
 
-    private final RecoveryStage cell = new RecoveryStage(3, true, new SimOwners.Setup(true, false, true));
-    private final Stage stage = cell.stage;
-    private final SimRecovery recovery = cell.recovery;
-    private SimPlanner coordinator = cell.coordinator;
+    private final RecoveryStage cell;
+    private final Stage stage;
+    private final SimRecovery recovery;
+    private SimPlanner coordinator;
 
-    private CellOffAttacks() {}
+    private CellOffAttacks(RecoveryStage cell) {
+        this.cell = cell;
+        stage = cell.stage;
+        recovery = cell.recovery;
+        coordinator = cell.coordinator;
+    }
 
     static List<Attack> all() {
         return List.of(
@@ -43,6 +48,11 @@ final class CellOffAttacks {
                         CellOffAttacks::overruled),
                 attack("shutdown-one-stays-dead", "only the dead host has recorded it", CellOffAttacks::oneStaysDead),
                 attack("shutdown-overruled-in-order", "that VM starts after another", CellOffAttacks::startsInOrder),
+                withStandIns(
+                        "shutdown-stopped-agent", "an operator has stopped an agent", CellOffAttacks::stoppedAgent),
+                withStandIns("shutdown-broken-agent", "an agent cannot start", CellOffAttacks::brokenAgent),
+                withStandIns("shutdown-no-ssh", "ssh does not reach its host either", CellOffAttacks::noSsh),
+                withStandIns("cancel-broken-agent", "the shutdown by ssh is cancelled", CellOffAttacks::cancelBySsh),
                 attack("cancel-missed", "one host powers off, and another was away", CellOffAttacks::cancelMissed),
                 attack("cancel-lingers", "an owner destroys a VM after a cancellation", CellOffAttacks::cancelLingers),
                 attack("cancel-spares-owner", "an owner orders a stop before it", CellOffAttacks::cancelSparesOwner));
@@ -50,10 +60,15 @@ final class CellOffAttacks {
 
     private static Attack attack(String name, String what, Consumer<CellOffAttacks> script) {
         return new Attack(name, what, () -> {
-            CellOffAttacks play = new CellOffAttacks();
+            CellOffAttacks play =
+                    new CellOffAttacks(new RecoveryStage(3, true, new SimOwners.Setup(true, false, true)));
             script.accept(play);
             return play.stage.verdict();
         });
+    }
+
+    private static Attack withStandIns(String name, String what, Consumer<CellOffAttacks> script) {
+        return InstalledCell.attack(name, what, 3, installed -> script.accept(new CellOffAttacks(installed.recovery)));
     }
 
     private void undone() {
@@ -120,6 +135,60 @@ final class CellOffAttacks {
         restartCoordinator();
         mustRunOnly(30_000, 2, 3);
         mustRunOnly(120_000, 1, 2, 3);
+    }
+
+    private void stoppedAgent() {
+        cell.h(1).sshOpen = true;
+        cell.h(1).standIn.operatorStopsAgent();
+        cell.run(30_000);
+        coordinator.shutDownCell(DEADLINE_MS);
+        cell.within(10_000, cell.h(1).agent::isUp, "the agent is not started");
+        mustGoDownAndUp();
+    }
+
+    /** The guest of h2 is slow, and h1 has to wait for it long after its own has ended. */
+    private void brokenAgent() {
+        breakAgent();
+        recovery.stops.shutdownNs.put(vmOf(2), 100_000 * SimCell.MILLI);
+        coordinator.shutDownCell(3 * DEADLINE_MS);
+        mustRunOnly(95_000, 2);
+        must(cell.h(1).powered && !stage.isClaimed(1), "h1 has gone before the last guest");
+        cell.within(15_000, () -> cell.h(1).tmpfs.isShuttingDown, "h1 waits for the deadline");
+        mustGoDownAndUp();
+    }
+
+    private void noSsh() {
+        breakAgent();
+        cell.h(1).sshOpen = false;
+        coordinator.shutDownCell(DEADLINE_MS);
+        mustRunOnly(DEADLINE_MS, 1);
+        mustPowerOff(2, 3);
+    }
+
+    private void cancelBySsh() {
+        breakAgent();
+        recovery.stops.ignoredPresses.put(VM, 1_000);
+        coordinator.shutDownCell(DEADLINE_MS);
+        cell.within(30_000, () -> recovery.stops.askedNs.containsKey(VM), "the guest is not asked");
+        coordinator.cancelCellShutdown();
+        mustRunOnly(3 * DEADLINE_MS, 1, 2, 3);
+        must(cell.h(1).boots == 1 && recovery.stops.destroyed.isEmpty(), "h1 has gone on with the shutdown");
+    }
+
+    private void breakAgent() {
+        cell.h(1).sshOpen = true;
+        cell.h(1).agent.stop();
+        cell.run(30_000);
+    }
+
+    private void mustGoDownAndUp() {
+        mustPowerOff(1, 2, 3);
+        must(recovery.stops.endedNs.containsKey(VM) && recovery.stops.destroyed.isEmpty(), "a guest has not shut down");
+        cell.run(60_000);
+        must(stage.cell.resets == 0, "a host was reset");
+        stage.cell.hosts().forEach(SimHost::powerOn);
+        restartCoordinator();
+        mustRunOnly(40_000, 1, 2, 3);
     }
 
     /** Only h3 can tell h1 that the order in the proof of h2 is over. */
@@ -201,7 +270,7 @@ final class CellOffAttacks {
         must(
                 running.equals(List.of(vms)),
                 "the VMs " + running + " run instead of " + List.of(vms) + ": "
-                        + coordinator.planner().outlooks());
+                        + coordinator.planner().statuses());
     }
 
     private void must(boolean so, String otherwise) {

@@ -68,7 +68,7 @@ final class ClaimAttacks {
         return stage.verdict();
     }
 
-    /** Decision 0011: what an earlier life of this host may have promised binds the next one. */
+    /** Decision 0011: what an earlier incarnation of this host may have promised binds the next one. */
     private static String rebirth() {
         Stage stage = promised(new Deadlines(ms(500), ms(2_000), ms(12_000), ms(1_000), ms(2_000), ms(3_000)));
         stage.cell.bootFloorNs = 100 * SimCell.MILLI;
@@ -95,7 +95,10 @@ final class ClaimAttacks {
         return Duration.ofMillis(ms);
     }
 
-    /** Rule 3: a gone host counts as promised, so no life of it acknowledges before the record knows that life. */
+    /**
+     * Rule 3: a gone host counts as promised, so no incarnation of it acknowledges before the record knows that
+     * incarnation.
+     */
     private static String unjoined() {
         Stage stage = Stage.of(3, 1, REBOOT).vmOn(3);
         stage.h(2).adopt(ANOTHER);
@@ -181,7 +184,7 @@ final class ClaimAttacks {
         Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(3);
         return beatsAgain(stage, () -> {
             // That read takes more than a beat, so h3's next beat lands before it in every roll.
-            stage.await(500, () -> stage.h(1).lanes.get(0).isMailing());
+            stage.await(500, () -> stage.h(1).workers.get(0).isMailing());
             stage.cell.faults.ioFloor(0, 0, 600 * SimCell.MILLI);
             stage.must(stage.await(2_000, () -> hasRaisedMail(stage)), "I7", "h1's raised mail does not land");
             stage.slow(1, 0);

@@ -210,8 +210,8 @@ final class ClassAttacks {
     }
 
     /**
-     * Its last life was proven before the VM was ignored, so nobody waits for its word; the next one joins, and its
-     * agent ends while tmpfs still says that the VM is spared. Nothing it would spare can have begun there.
+     * Its last incarnation was proven before the VM was ignored, so nobody waits for its word; the next one joins, and
+     * its agent ends while tmpfs still says that the VM is spared. Nothing it would spare can have begun there.
      */
     private static String old() {
         Stage stage = Stage.of(3, 1, STOP_VMS, Profile.FAST.deadlines(), false).vmOn(1);
@@ -246,7 +246,7 @@ final class ClassAttacks {
     /** By then a claim stands on it, whose proof left the VM out; it is in D state, so that nothing ends it. */
     private static String latched() {
         Stage stage = staged(false);
-        stage.h(1).vms.libvirtHangs = true; // so that no next life of it joins
+        stage.h(1).vms.libvirtHangs = true; // so that no next incarnation of it joins
         stage.isolate(1, 1);
         stage.must(stage.await(20_000, () -> stage.isProven(1)), "I7", "h1 is not proven by time");
         stage.h(1).vms.stuckOnKill = true;
@@ -262,7 +262,7 @@ final class ClassAttacks {
     private static String open() {
         Stage stage = Stage.of(3, 1, STOP_VMS, LONG_ACT, false);
         stage.vmOn(1);
-        stage.slow(1, 0); // it is cut off again before its next life joins
+        stage.slow(1, 0); // it is cut off again before its next incarnation joins
         stage.h(1).vms.stuckOnKill = true;
         stage.isolate(1, 1);
         stage.must(stage.await(5_500, () -> stage.isClaimed(1)), "SCRIPT", "h1 is not claimed");

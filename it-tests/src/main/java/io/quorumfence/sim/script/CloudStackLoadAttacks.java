@@ -8,8 +8,8 @@ import static io.quorumfence.sim.script.CloudStackStage.GOAL_MS;
 import static io.quorumfence.sim.script.CloudStackStage.START;
 import static io.quorumfence.sim.script.CloudStackStage.STOP;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
-import io.quorumfence.coordinator.core.cloudstack.CloudOutlook.Phase;
+import io.quorumfence.coordinator.cloudstack.core.CloudStatus;
+import io.quorumfence.coordinator.cloudstack.core.CloudStatus.Phase;
 import io.quorumfence.sim.cloudstack.HostAllocator;
 import io.quorumfence.sim.cloudstack.TestCloud;
 import io.quorumfence.sim.cloudstack.TestCloud.Vm;
@@ -236,7 +236,7 @@ final class CloudStackLoadAttacks {
         s.sim.api.queueMs = 3_000;
         crowd(s);
         Runnable kill = s.killCoordinator;
-        for (int life = 0; life < 20; life++) {
+        for (int incarnation = 0; incarnation < 20; incarnation++) {
             long before = ordered(s);
             s.stage.await(GOAL_MS, () -> ordered(s) > before);
             kill.run();
@@ -318,9 +318,9 @@ final class CloudStackLoadAttacks {
         List<Vm> down = s.vms.stream().filter(vm -> !s.runs(vm)).toList();
         s.must(down.size() == tooMany, down.size() + " VMs are down");
         down.forEach(vm -> mustShow(s, vm, Phase.BLOCKED, HostAllocator.MEMORY_THRESHOLD + " (0.85)"));
-        List<String> reasons = s.sim.outlooks.get().stream()
-                .filter(CloudOutlook::isAwaited)
-                .map(CloudOutlook::reason)
+        List<String> reasons = s.sim.statuses.get().stream()
+                .filter(CloudStatus::isAwaited)
+                .map(CloudStatus::reason)
                 .distinct()
                 .toList();
         s.must(reasons.size() == 1, "one cause has these texts: " + reasons);
@@ -392,9 +392,9 @@ final class CloudStackLoadAttacks {
         s.loseHost();
         s.within(
                 ALL_MS,
-                () -> s.sim.outlooks.get().stream().anyMatch(vm -> vm.name().equals(later)),
+                () -> s.sim.statuses.get().stream().anyMatch(vm -> vm.name().equals(later)),
                 "no VM is shown");
-        s.must(s.sim.outlooks.get().size() == 3, "shown: " + s.sim.outlooks.get());
+        s.must(s.sim.statuses.get().size() == 3, "shown: " + s.sim.statuses.get());
         return s.stage.verdict();
     }
 }

@@ -6,8 +6,8 @@ import static io.quorumfence.sim.script.CloudStackStage.GOAL_MS;
 import static io.quorumfence.sim.script.CloudStackStage.START;
 import static io.quorumfence.sim.script.CloudStackStage.STOP;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
-import io.quorumfence.coordinator.core.cloudstack.CloudOutlook.Phase;
+import io.quorumfence.coordinator.cloudstack.core.CloudStatus;
+import io.quorumfence.coordinator.cloudstack.core.CloudStatus.Phase;
 import io.quorumfence.sim.cloudstack.TestCloud;
 import io.quorumfence.sim.cloudstack.TestCloud.Vm;
 import java.util.Collections;
@@ -94,7 +94,7 @@ final class CloudStackRestartAttacks {
     }
 
     static void mustShow(CloudStackStage s, Vm vm, Phase phase, String reason) {
-        List<CloudOutlook> shown = s.sim.outlooks.get().stream()
+        List<CloudStatus> shown = s.sim.statuses.get().stream()
                 .filter(one -> one.vm().toString().equals(vm.id))
                 .toList();
         s.must(
@@ -232,7 +232,7 @@ final class CloudStackRestartAttacks {
         s.within(ALL_MS, () -> s.calls().contains(STOP), "no VM is stopped");
         s.killCoordinator.run();
         s.stage.run(3_000);
-        for (int life = 0; life < 10; life++) {
+        for (int incarnation = 0; incarnation < 10; incarnation++) {
             Runnable kill = s.sim.startCoordinator(false);
             s.stage.run(300 + s.stage.cell.pick(2_500));
             kill.run();

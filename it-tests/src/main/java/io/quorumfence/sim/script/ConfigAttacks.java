@@ -36,8 +36,8 @@ final class ConfigAttacks {
     }
 
     /**
-     * Rule 4: what a life has promised holds until both majorities have heard of something else, and here no storage
-     * has; disarming is {@code TOOLATE}. Siblings hold a beat of profile fast that says reboot or stop-vms.
+     * Rule 4: what an incarnation has promised holds until both majorities have heard of something else, and here no
+     * storage has; disarming is {@code TOOLATE}. Siblings hold a beat of profile fast that says reboot or stop-vms.
      */
     private static String h4b() {
         return Stream.of(false, true)

@@ -1,7 +1,7 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.Alerts;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.Alerts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;

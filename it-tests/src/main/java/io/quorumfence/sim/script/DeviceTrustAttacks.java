@@ -240,7 +240,7 @@ final class DeviceTrustAttacks {
             var vm = DefaultCell.vmOf(host);
             long leftMs = (endNs - cell.stage.cell.time.nowNs()) / SimCell.MILLI;
             boolean runs = cell.stage.await(leftMs, () -> cell.recovery.runs(vm));
-            cell.stage.must(runs, "I7", "the VM of h" + host + " is down: " + cell.recovery.recovery.outlook(vm));
+            cell.stage.must(runs, "I7", "the VM of h" + host + " is down: " + cell.recovery.recovery.status(vm));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 import static io.quorumfence.sim.script.Stage.VM;
 
-import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
@@ -108,7 +108,8 @@ final class DirectPermitAttacks {
         stage.h(2).vms.start(VM, 3_000 * SimCell.MILLI, SimCell.MILLI);
         stage.await(
                 2_000,
-                () -> !AgentFacts.unstartedPermits(stage.cell.agent(stage.h(2).id))
+                () -> !CoreView.of(stage.cell.agent(stage.h(2).id))
+                        .unstartedPermits()
                         .isEmpty());
         stage.hangStorages(2, 1);
         stage.must(redeems(direct(stage).orElseThrow().id()), "SCRIPT", "the permit is refused");

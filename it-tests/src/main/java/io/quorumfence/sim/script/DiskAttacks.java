@@ -1,6 +1,6 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.agent.diskwatch.core.RunningVm;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.Reaction;
@@ -29,6 +29,7 @@ final class DiskAttacks {
         return List.of(
                 new Attack("disk-lost", "a disk fails on one host", () -> moves(Path.FAILS)),
                 new Attack("disk-frozen", "DRBD loses its quorum there and holds the writes", () -> moves(Path.FROZEN)),
+                new Attack("disk-flush-hangs", "the stopped VM's cache is not flushed yet", DiskAttacks::flushHangs),
                 new Attack("disk-full", "the storage is full, and later has space", DiskAttacks::full),
                 new Attack("disk-mended", "a guest pauses on an error, and its disk comes back", DiskAttacks::mended),
                 new Attack("disk-owner-mended", "its owner has paused the guest meanwhile", DiskAttacks::ownerMended),
@@ -47,7 +48,6 @@ final class DiskAttacks {
                         "old writes",
                         stage -> disks(stage, 1).set(Path.HANGS)),
                 kept("disk-second-hangs", "another disk hangs", "old writes", quirk(1, Quirk.SECOND_DISK_HANGS)),
-                kept("disk-cached", "writes wait in the page cache", "page cache", quirk(1, Quirk.CACHED)),
                 kept("disk-copying", "a block job runs", "block job", quirk(1, Quirk.COPYING)),
                 kept("disk-other-file", "the peer has another file", "no other host", quirk(2, Quirk.OTHER_FILES)),
                 kept("disk-no-memory", "the peer has no memory", "no other host", quirk(2, Quirk.NO_MEMORY)),
@@ -59,7 +59,7 @@ final class DiskAttacks {
                 kept("disk-no-libvirt", "libvirt hangs", "libvirt", DiskAttacks::libvirtHangs),
                 kept("disk-peer-dies", "the peer dies just before", "no other host", DiskAttacks::peerDies),
                 kept("disk-error-over", "the guest's error is over", "no error", DiskAttacks::errorIsOver),
-                kept("disk-policy", "its policy allows no peer", "recovery", DiskAttacks::forbid),
+                kept("disk-policy", "nothing would restart it", "has accepted", DiskAttacks::forbid),
                 kept("disk-ignored", "its class is ignore", "class is ignore", DiskAttacks::ignore),
                 kept("disk-disarmed", "self-fencing is off", "self-fencing is off", DiskAttacks::disarm));
     }
@@ -74,6 +74,7 @@ final class DiskAttacks {
 
     private static Stage stage(List<CellConfig> configs) {
         Stage stage = new Stage(configs, 42);
+        stage.cell.disks.resetsHosts = false;
         stage.cell.disks.turnOn(Optional.of(LOST));
         return stage.vmOn(1);
     }
@@ -146,7 +147,7 @@ final class DiskAttacks {
     }
 
     private static void forbid(Stage stage) {
-        stage.cell.disks.mayRestartOn = (vm, host) -> false;
+        stage.cell.disks.cloudAccepts = false;
     }
 
     private static void ignore(Stage stage) {
@@ -166,6 +167,18 @@ final class DiskAttacks {
         stage.must(stage.leaseLives(1) && !stage.isClaimed(1), "I5", "h1 lost its lease");
         disks(stage, 1).set(Path.WELL);
         stage.must(stage.await(15_000, () -> disks(stage, 1).alerts().isEmpty()), "LOST", "the alert does not end");
+        return stage.verdict();
+    }
+
+    /** Until its disks are flushed, the fence helper's note lists a VM like one that hangs in its exit. */
+    private static String flushHangs() {
+        Stage stage = stage();
+        stage.h(1).vms.stuckOnKill = true;
+        disks(stage, 1).set(Path.FAILS);
+        stage.must(stage.await(40_000, () -> stage.cell.disks.stops() > 0), "LOST", "the VM was not stopped");
+        stage.must(!stage.await(5_000, () -> StorageAttacks.isAbsent(stage)), "I1", "h1 calls it absent too early");
+        stage.h(1).vms.release();
+        stage.must(stage.await(5_000, () -> StorageAttacks.isAbsent(stage)), "LOST", "h1 does not call it absent");
         return stage.verdict();
     }
 

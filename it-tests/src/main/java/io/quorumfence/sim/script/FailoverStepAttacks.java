@@ -3,7 +3,7 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 import static io.quorumfence.sim.script.DefaultCell.vmOf;
 
-import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.VmId;
@@ -88,7 +88,8 @@ final class FailoverStepAttacks {
         Map<SimHost, Long> knownNs = new HashMap<>();
         BooleanSupplier runs = () -> {
             stage.cell.hosts().stream()
-                    .filter(host -> host.powered && AgentFacts.recordVersion(stage.cell.agent(host.id)) >= version)
+                    .filter(host -> host.powered
+                            && CoreView.of(stage.cell.agent(host.id)).recordVersion() >= version)
                     .forEach(host -> knownNs.putIfAbsent(host, stage.cell.time.nowNs()));
             return cell.runs(RecoveryStage.VM);
         };
@@ -104,7 +105,7 @@ final class FailoverStepAttacks {
         stage.h(2).vms.stop(vmOf(2));
         stage.h(3).vms.stop(vmOf(3));
         stage.run(90_000);
-        stage.must(!AgentFacts.isArmed(stage.cell.agent(stage.h(2).id)), "SCRIPT", "h2 is still armed");
+        stage.must(!CoreView.of(stage.cell.agent(stage.h(2).id)).lease().isArmed(), "SCRIPT", "h2 is still armed");
         one(250, VERSIONS);
     }
 

@@ -7,8 +7,8 @@ import static io.quorumfence.sim.script.PowerAttacks.provenLater;
 import static io.quorumfence.sim.script.PowerAttacks.stage;
 
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.sim.world.SimCell;
 import java.util.List;
 
@@ -33,7 +33,7 @@ final class FenceDeviceAttacks {
     private static boolean isProvenByPower(Stage stage) {
         return stage.claimOn(3)
                 .flatMap(Claim::proof)
-                .filter(proof -> proof.rung() == Rung.POWER && proof.level() == ProofLevel.HOST_GONE)
+                .filter(proof -> proof.rung() == FencingMethod.POWER && proof.level() == ProofLevel.HOST_GONE)
                 .isPresent();
     }
 
@@ -77,7 +77,7 @@ final class FenceDeviceAttacks {
         return stage.verdict();
     }
 
-    /** Raced: the time rung opens as if there were no device. */
+    /** Raced: the time method opens as if there were no device. */
     private static String silent() {
         Stage stage = stage(3, STOP_VMS).vmOn(3);
         stage.cell.power.silent.add(stage.h(3).id);

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * h1 sees its suspect h3 for a moment while it cannot take its claim back, for h2's shell may be out. Whoever agreed to
- * that claim has not been asked since the sign, so each rung has to wait for a new one (decision 0081).
+ * that claim has not been asked since the sign, so each fencing method has to wait for a new one (decision 0081).
  */
 final class FlickerAttacks {
     private FlickerAttacks() {}
@@ -46,8 +46,8 @@ final class FlickerAttacks {
         FenceToken old = flicker(stage);
         stage.powerOff(3);
         stage.await(5_000, () -> stage.isSuspectedBy(3, 1));
-        Incarnation life = OperatorAttacks.life(stage, 3);
-        stage.must(OperatorAttacks.told(stage, 1, 3, life, false), "SCRIPT", "h1 does not take the word");
+        Incarnation incarnation = OperatorAttacks.incarnation(stage, 3);
+        stage.must(OperatorAttacks.told(stage, 1, 3, incarnation, false), "SCRIPT", "h1 does not take the word");
         return underANewClaim(stage, old, "a proof", () -> stage.isProven(3));
     }
 

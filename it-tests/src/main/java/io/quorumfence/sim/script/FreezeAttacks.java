@@ -72,7 +72,14 @@ final class FreezeAttacks {
                 new Attack("freeze-fails", "the filter does not close", FreezeAttacks::fails),
                 new Attack("freeze-crash", "the agent restarts behind the filter", FreezeAttacks::crash),
                 new Attack("freeze-limit", "the outage does not end", FreezeAttacks::limit),
+                mixed("freeze-mixed", "one host meets an obstacle that is newer than its check", 3, 1),
+                mixed("freeze-minority", "only one host of three can freeze", 3, 1, 2),
+                mixed("freeze-one-of-two", "only one host of two can freeze", 2, 1),
                 new Attack("freeze-obstacle", "a VM has a disk that no filter covers", FreezeAttacks::obstacle));
+    }
+
+    private static Attack mixed(String name, String what, int hosts, int... stopping) {
+        return InstalledCell.attack(name, what, hosts, cell -> playMixed(cell, stopping), With.FREEZE);
     }
 
     private static Stage cell(int hosts, int... withVms) {
@@ -131,6 +138,32 @@ final class FreezeAttacks {
         cell.run(10_000);
         cell.stage.cell.faults.heal();
         mustResume(cell);
+    }
+
+    /** The last host can freeze, and its port returns last. */
+    private static void playMixed(InstalledCell cell, int... stopping) {
+        int last = cell.stage.cell.size();
+        for (int host : stopping) {
+            cell.h(host).freezer.obstacle = "a VM uses Fibre Channel";
+        }
+        cell.isolateAll(1);
+        cell.run(60_000);
+        for (int host : stopping) {
+            cell.stage.must(
+                    cell.h(host).vms.isEmpty() && cell.h(host).boots == 1,
+                    "I3",
+                    "h" + host + " does not just stop its VM");
+        }
+        for (int host = 1; host <= last; host++) {
+            cell.stage.isolate(host, -1);
+            cell.run(15_000);
+        }
+        cell.stage.must(!cell.h(last).freezer.isClosed(), "I7", "a host stays frozen");
+        cell.mustKeepVms(60_000, last);
+        cell.stage.must(cell.stage.cell.resets == 0, "STOP", "a host was reset");
+        for (int host : stopping) {
+            cell.stage.must(cell.recovery.runs(DefaultCell.vmOf(host)), "I7", "the VM of h" + host + " stays down");
+        }
     }
 
     private static void halfEmpty(InstalledCell cell) {

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.coordinator.core.recovery.BalancePlan;
+import io.quorumfence.coordinator.recovery.core.plan.BalancePlan;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -130,7 +130,7 @@ final class FullCell {
                             host.up && !cell.coordinator.planner().catalog().isDrained(host.id))
                     .anyMatch(host ->
                             freeMiB(host) >= sumMiB(down) && down.stream().allMatch(one -> allows(host, one)));
-            must(cell.runs(vm) || !hasPlace, vm + " is down although it fits: " + cell.recovery.outlook(vm));
+            must(cell.runs(vm) || !hasPlace, vm + " is down although it fits: " + cell.recovery.status(vm));
         }
     }
 
@@ -146,7 +146,7 @@ final class FullCell {
                 .filter(vm -> cell.runs(vm) && isSplit(vm))
                 .forEach(vm -> must(
                         group(vm).stream()
-                                .anyMatch(one -> cell.recovery.outlook(one).contains("keep-together")),
+                                .anyMatch(one -> cell.recovery.status(one).contains("keep-together")),
                         "nothing says that the group of " + vm + " is split"));
     }
 
@@ -157,7 +157,7 @@ final class FullCell {
             if (!retry(() -> beginsMove(plan, move.vms().get(0).vm(), move.to()))
                     || !retry(() -> move.vms().stream()
                             .allMatch(vm -> to.vms.isRunning(vm.vm())
-                                    && cell.recovery.outlook(vm.vm()).startsWith("running")))) {
+                                    && cell.recovery.status(vm.vm()).startsWith("running")))) {
                 return false;
             }
         }

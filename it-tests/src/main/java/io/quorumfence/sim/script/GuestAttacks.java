@@ -124,7 +124,7 @@ final class GuestAttacks {
 
     private static void wakes(RecoveryStage cell) {
         watch(cell, VM).set(VM, Condition.FROZEN_AND_SILENT);
-        cell.within(72_000, () -> cell.recovery.outlook(VM).startsWith("waiting guest-hung"), "no hang is found");
+        cell.within(72_000, () -> cell.recovery.status(VM).startsWith("waiting guest-hung"), "no hang is found");
         cell.run(4_950); // The last question takes 5 s.
         cell.recovery.guests.set(VM, Condition.WORKS);
         mustHaveReset(cell, 0, 10_000);

@@ -30,7 +30,7 @@ final class HangingHostAttacks {
     /** A beat that hung may still land at the reset, and the wait for the proof then begins again. */
     private static final long PROOF_MS = 42_000;
     /** Until the reads count as hung, then {@link #LOST}, then the proof. */
-    private static final long RESET_MS = 45_000 + PROOF_MS;
+    static final long RESET_MS = 45_000 + PROOF_MS;
 
     /** The boot after an operator's order. A host that was back before the proof would restart its VMs itself. */
     private static final long BOOT_MS = 20_000;
@@ -102,7 +102,8 @@ final class HangingHostAttacks {
                     pullCable(cell, 1);
                     cell.mustKeepVms(RESET_MS, 1);
                 }),
-                new Attack("hung-resync", "a resync stalls one host again and again", HangingHostAttacks::resync),
+                new Attack("hung-resync", "a resync stalls one host again and again", () -> resync(1)),
+                new Attack("hung-resync-everywhere", "it stalls all hosts", () -> resync(1, 2, 3)),
                 resetting("hung-without-room", "no other host has the memory", 2, cell -> {
                     disks(cell.stage, 2).quirks.add(Quirk.NO_MEMORY);
                     pullCable(cell, 1);
@@ -112,14 +113,14 @@ final class HangingHostAttacks {
 
     private static Attack alerting(String name, String what, int hosts, Consumer<InstalledCell> script) {
         return InstalledCell.attack(name, what, hosts, cell -> {
+            cell.stage.cell.disks.resetsHosts = false;
             cell.stage.cell.disks.turnOn(Optional.of(LOST));
             script.accept(cell);
         });
     }
 
-    private static Attack resetting(String name, String what, int hosts, Consumer<InstalledCell> script) {
+    static Attack resetting(String name, String what, int hosts, Consumer<InstalledCell> script) {
         return InstalledCell.attack(name, what, hosts, cell -> {
-            cell.stage.cell.disks.resetsHosts = true;
             cell.stage.cell.disks.turnOn(Optional.of(LOST));
             cell.run(30_000); // a new agent gives no host the turn for a minute
             script.accept(cell);
@@ -127,7 +128,7 @@ final class HangingHostAttacks {
     }
 
     /** As on a hard mount, a killed qemu does not end. */
-    private static void pullCable(InstalledCell cell, int host) {
+    static void pullCable(InstalledCell cell, int host) {
         cell.stage.hangStorages(host, 1);
         disks(cell.stage, host).set(Path.HANGS);
         cell.h(host).vms.stuckOnKill = true;
@@ -252,19 +253,22 @@ final class HangingHostAttacks {
     }
 
     /** The stalls of the field report that {@code ./qf sim profiles} replays, with the guide's {@code lostAfter}. */
-    private static String resync() {
+    private static String resync(int... hosts) {
         InstalledCell cell = new InstalledCell(3);
         SimCell world = cell.stage.cell;
-        world.disks.resetsHosts = true;
         world.disks.turnOn(Optional.of(GuideSettings.LOST_AFTER));
         long endNs = Duration.ofMinutes(15).toNanos();
         for (long[] stall : StoryPlan.stalls(new SplittableRandom(world.pick(1_000)), world.time.nowNs(), endNs)) {
             world.time.runUntil(stall[0]);
-            cell.stage.hangStorages(1, 1);
-            disks(cell.stage, 1).set(Path.HANGS);
-            cell.mustKeepVms(stall[1] / SimCell.MILLI, 1);
-            cell.stage.hangStorages(1, -1);
-            disks(cell.stage, 1).set(Path.WELL);
+            for (int host : hosts) {
+                cell.stage.hangStorages(host, 1);
+                disks(cell.stage, host).set(Path.HANGS);
+            }
+            cell.mustKeepVms(stall[1] / SimCell.MILLI, hosts);
+            for (int host : hosts) {
+                cell.stage.hangStorages(host, -1);
+                disks(cell.stage, host).set(Path.WELL);
+            }
         }
         return cell.stage.verdict();
     }

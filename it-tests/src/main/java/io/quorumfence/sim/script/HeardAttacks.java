@@ -2,7 +2,7 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
-import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
@@ -59,7 +59,8 @@ final class HeardAttacks {
     }
 
     private static boolean knowsClaims(SimHost host) {
-        return !AgentFacts.record(Objects.requireNonNull(host.agent.state()))
+        return !CoreView.of(Objects.requireNonNull(host.agent.state()))
+                .record()
                 .claims()
                 .isEmpty();
     }

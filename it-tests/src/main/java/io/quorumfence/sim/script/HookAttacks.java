@@ -33,7 +33,7 @@ final class HookAttacks {
                 new Attack("REUSED", "the same, and the first start was by a permit", HookAttacks::again),
                 new Attack(
                         "LATECLAIM", "the claim of a start is decided after the start was refused", HookAttacks::late),
-                new Attack("OLDSIGHT", "a list from before a start shows the run before it", HookAttacks::oldSight),
+                new Attack("OLDSIGHT", "a list from before a start shows the run before it", HookAttacks::oldView),
                 new Attack(
                         "MOVELATE", "a migration is let in after its VM has started elsewhere", HookAttacks::moveLate),
                 new Attack(
@@ -182,7 +182,7 @@ final class HookAttacks {
                 stage.record().permits().stream().filter(Permit::isStartClaim).count();
     }
 
-    private static String oldSight() {
+    private static String oldView() {
         Stage stage = enforcing(false);
         start(stage, 1, 0);
         stage.must(stage.await(3_000, () -> stage.vmRunsOn(1)), "I7", "h1 did not start its VM");

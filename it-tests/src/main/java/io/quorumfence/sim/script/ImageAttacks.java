@@ -77,10 +77,10 @@ final class ImageAttacks {
         heldUntilItsHostReturns(cell, "blocked no-host");
     }
 
-    private static void heldUntilItsHostReturns(RecoveryStage cell, String outlook) {
+    private static void heldUntilItsHostReturns(RecoveryStage cell, String status) {
         Optional<VmSpec> last = cell.live();
         cell.loseFirstHost();
-        cell.mustShow(outlook);
+        cell.mustShow(status);
         cell.mustHaveStarted(0, START_MS);
         cell.h(1).powerOn();
         cell.mustRunAs(last, RETURN_MS);

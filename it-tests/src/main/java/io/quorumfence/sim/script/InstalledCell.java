@@ -65,10 +65,12 @@ final class InstalledCell {
     private static FenceLadder bmcs(List<HostId> hosts, List<With> with) {
         boolean exact = !with.contains(With.LONG_GAP);
         boolean switchOn = with.contains(With.SWITCH_ON);
-        Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
-        hosts.forEach(host -> rungs.put(
-                host, new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, exact, switchOn)));
-        return new FenceLadder(rungs, Duration.ofSeconds(exact ? 5 : 45), Duration.ofSeconds(20)).waitingForLease(true);
+        Map<HostId, FenceLadder.Methods> methods = new HashMap<>();
+        hosts.forEach(host -> methods.put(
+                host,
+                new FenceLadder.Methods(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, exact, switchOn)));
+        return new FenceLadder(methods, Duration.ofSeconds(exact ? 5 : 45), Duration.ofSeconds(20))
+                .waitingForLease(true);
     }
 
     SimHost h(int number) {

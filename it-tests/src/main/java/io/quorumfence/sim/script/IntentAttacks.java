@@ -4,7 +4,7 @@ import static io.quorumfence.model.recovery.VmIntent.Stage.DONE;
 import static io.quorumfence.model.recovery.VmIntent.Stage.FAILED;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 
-import io.quorumfence.coordinator.core.recovery.intent.Request;
+import io.quorumfence.coordinator.recovery.core.intent.TrackedIntent;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.model.recovery.VmIntent.Goal;
@@ -146,7 +146,7 @@ final class IntentAttacks {
     private void withoutAgents() {
         SimCell all = cell.stage.cell;
         all.hosts().forEach(host -> all.faults.cut(0, host.index, all.faults.gates(), 1));
-        Request stop = first.ask(VM, new VmIntent.Wish(Goal.STOP, null, null, false));
+        TrackedIntent stop = first.ask(VM, new VmIntent.Wish(Goal.STOP, null, null, false));
         cell.run(30_000);
         must(
                 !stop.isDraft() && !stop.isAccepted(),

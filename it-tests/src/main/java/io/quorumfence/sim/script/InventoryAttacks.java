@@ -4,7 +4,7 @@ import static io.quorumfence.sim.script.RecoveryStage.START_MS;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 import static io.quorumfence.sim.script.RecoveryStage.attack;
 
-import io.quorumfence.coordinator.core.recovery.intent.Request;
+import io.quorumfence.coordinator.recovery.core.intent.TrackedIntent;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.sim.world.SimCell;
@@ -59,12 +59,12 @@ final class InventoryAttacks {
         return new VmIntent.Wish(goal, host == ANY ? null : cell.h(host).id, null, false);
     }
 
-    static Request start(RecoveryStage cell, VmId vm, int host) {
+    static TrackedIntent start(RecoveryStage cell, VmId vm, int host) {
         return cell.coordinator.ask(vm, wish(cell, VmIntent.Goal.START, host));
     }
 
     /** @param code empty for a success */
-    static void mustEnd(RecoveryStage cell, Request request, String code) {
+    static void mustEnd(RecoveryStage cell, TrackedIntent request, String code) {
         cell.stage.await(REQUEST_MS + START_MS, () -> request.outcome().isPresent());
         cell.stage.must(
                 request.outcome().filter(outcome -> outcome.code().equals(code)).isPresent(),
@@ -180,11 +180,11 @@ final class InventoryAttacks {
     }
 
     /** Returns while the destination checks the disks. */
-    private static Request orderSlowStart(RecoveryStage cell) {
+    private static TrackedIntent orderSlowStart(RecoveryStage cell) {
         stop(cell);
         cell.recovery.checkDelayNs = 10_000 * SimCell.MILLI;
-        Request request = start(cell, VM, ANY);
-        cell.within(REQUEST_MS, () -> request.progress().startsWith("permit "), "the VM gets no permit");
+        TrackedIntent request = start(cell, VM, ANY);
+        cell.within(REQUEST_MS, () -> request.progress().contains(" has permit "), "the VM gets no permit");
         cell.run(START_MS);
         cell.recovery.checkDelayNs = 0;
         return request;
@@ -192,7 +192,7 @@ final class InventoryAttacks {
 
     private static void destinationDies(RecoveryStage cell) {
         Optional<VmSpec> before = cell.live();
-        Request request = orderSlowStart(cell);
+        TrackedIntent request = orderSlowStart(cell);
         cell.stage.powerOff(1);
         mustEnd(cell, request, "");
         cell.mustRunAs(before, START_MS);
@@ -209,7 +209,7 @@ final class InventoryAttacks {
     private static void moveBreaks(RecoveryStage cell) {
         Optional<VmSpec> before = cell.live();
         stop(cell);
-        Request move = cell.coordinator.ask(VM, wish(cell, VmIntent.Goal.MOVE, 2));
+        TrackedIntent move = cell.coordinator.ask(VM, wish(cell, VmIntent.Goal.MOVE, 2));
         cell.within(REQUEST_MS, () -> cell.domains(2).stored(VM).isPresent(), "h2 does not define the VM");
         cell.stage.powerOff(2);
         mustEnd(cell, move, "not-migrated");
@@ -223,8 +223,8 @@ final class InventoryAttacks {
     private static void twice(RecoveryStage cell) {
         SimPlanner other = cell.recovery.startCoordinator();
         stop(cell);
-        Request second = start(cell, VM, 2);
-        Request third = other.ask(VM, wish(cell, VmIntent.Goal.START, 3));
+        TrackedIntent second = start(cell, VM, 2);
+        TrackedIntent third = other.ask(VM, wish(cell, VmIntent.Goal.START, 3));
         cell.mustHaveStarted(1, BOOT_MS);
         boolean isOnSecond = cell.h(2).vms.isRunning(VM);
         mustEnd(cell, isOnSecond ? second : third, "");

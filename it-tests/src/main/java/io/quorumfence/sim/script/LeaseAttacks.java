@@ -3,7 +3,7 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentState;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.Incarnation;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Schedules around the lease, its latch, its terms, and what a mailbox does to it. */
+/** Schedules around the lease, its lease expiry, its terms, and what a mailbox does to it. */
 final class LeaseAttacks {
     private LeaseAttacks() {}
 
@@ -56,7 +56,7 @@ final class LeaseAttacks {
         stage.isolate(2, 1);
         stage.await(8_000, () -> stage.isClaimed(2));
         SimHost first = stage.cell.host(stage.claimOn(2).orElseThrow().claimer());
-        stage.await(1_000, () -> first.lanes.get(1).isMailing());
+        stage.await(1_000, () -> first.workers.get(1).isMailing());
         stage.cell.faults.hang(first.index, 1, 1); // its mail for the second storage is on its way, and stays there
         stage.run(300);
         stage.isolate(first.index + 1, 1);
@@ -88,7 +88,7 @@ final class LeaseAttacks {
         stage.slow(2, 0);
         stage.part(1, 2, 1);
         stage.h(2).agent.pause(3_500 * SimCell.MILLI, 0);
-        expect(stage.await(5_000, () -> claimer.lanes.get(0).isMailing()));
+        expect(stage.await(5_000, () -> claimer.workers.get(0).isMailing()));
         stage.hang(1, 0, 1);
         stage.cell.faults.ioFloor(0, 0, 0);
         long wokenNs = stage.h(2).agent.awakeNs();
@@ -126,7 +126,8 @@ final class LeaseAttacks {
         stage.hang(2, 1, 1);
         expect(stage.await(
                 3_000,
-                () -> claimer.lanes.get(0).isMailing() && claimer.lanes.get(2).isMailing()));
+                () -> claimer.workers.get(0).isMailing()
+                        && claimer.workers.get(2).isMailing()));
         stage.hang(1, 0, 1);
         stage.hang(1, 2, 1); // both mails are on their way, and none is there
         long wokenNs = stage.h(2).agent.awakeNs();
@@ -217,12 +218,12 @@ final class LeaseAttacks {
     private static String h18c() {
         Stage stage = Stage.of(3, 1, STOP_VMS, Profile.FAST.deadlines(), true);
         SimHost target = stage.h(3);
-        Incarnation old = Objects.requireNonNull(target.tmpfs.life);
+        Incarnation old = Objects.requireNonNull(target.tmpfs.incarnation);
         target.sshOpen = false;
         stage.isolate(3, 1);
         stage.run(9_000);
         stage.isolate(3, -1);
-        stage.await(20_000, () -> target.tmpfs.joined && !old.equals(target.tmpfs.life));
+        stage.await(20_000, () -> target.tmpfs.joined && !old.equals(target.tmpfs.incarnation));
         stage.vmOn(3);
         target.sshOpen = true;
         long nowNs = stage.h(1).nowNs();
@@ -248,7 +249,7 @@ final class LeaseAttacks {
     /** A lease that ended while no agent ran is over for its successor too. */
     private static String h19c() {
         Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(3);
-        Incarnation old = Objects.requireNonNull(stage.h(3).tmpfs.life);
+        Incarnation old = Objects.requireNonNull(stage.h(3).tmpfs.incarnation);
         stage.isolate(3, 1);
         stage.run(1_000);
         stage.h(3).agent.stop();
@@ -256,7 +257,7 @@ final class LeaseAttacks {
         stage.isolate(3, -1);
         stage.h(3).agent.start();
         stage.run(3_000);
-        boolean lives = old.equals(stage.h(3).tmpfs.life) && stage.leaseLives(3);
+        boolean lives = old.equals(stage.h(3).tmpfs.incarnation) && stage.leaseLives(3);
         stage.must(!lives, "I3", "life " + old.counter() + " of h3 goes on after its lease ended");
         return stage.verdict();
     }

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
 
-/** Schedules around what an earlier agent, an earlier life or an earlier run of a VM has left behind. */
+/** Schedules around what an earlier agent, an earlier incarnation or an earlier run of a VM has left behind. */
 final class LeftoverAttacks {
     private static final VmId ANOTHER = new VmId(new UUID(7, 11));
 
@@ -64,7 +64,7 @@ final class LeftoverAttacks {
     /** Whether the host's agent is writing such a candidate to its first storage, to be accepted there. */
     private static boolean isWriting(Stage stage, int host, Predicate<CellRecord> candidate) {
         return stage.h(host)
-                .lanes
+                .workers
                 .get(0)
                 .ballotUnderWay()
                 .filter(block -> !block.accepted().isZero())
@@ -148,7 +148,7 @@ final class LeftoverAttacks {
         return stage.verdict();
     }
 
-    /** Its next agent has not seen the VM run, and what it finds cleared is another life by then. */
+    /** Its next agent has not seen the VM run, and what it finds cleared is another incarnation by then. */
     private static String clearedTwice() {
         Stage stage = Stage.of(3, 1, STOP_VMS);
         started(stage);

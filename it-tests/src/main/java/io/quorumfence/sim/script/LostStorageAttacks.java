@@ -56,7 +56,7 @@ final class LostStorageAttacks {
 
     private static void mustAvoid(RecoveryStage cell, int host) {
         BooleanSupplier isChosen =
-                () -> hasPermit(cell, host) || cell.recovery.outlook(VM).contains("destination-unfit");
+                () -> hasPermit(cell, host) || cell.recovery.status(VM).contains("destination-unfit");
         cell.within(30_000, () -> cell.runs(VM) || isChosen.getAsBoolean(), "the VM stays down");
         cell.stage.must(cell.runs(VM) && !hasPermit(cell, host), "I7", "the VM is sent to h" + host);
     }

@@ -3,8 +3,8 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.sim.script.DefaultCell.vmOf;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.sim.world.SimCell;

@@ -149,7 +149,7 @@ final class MemberAttacks {
         return stage.verdict();
     }
 
-    /** Its lanes would not read the mail of h4, which may claim it: it may not renew there. */
+    /** Its workers would not read the mail of h4, which may claim it: it may not renew there. */
     private static String shortList() {
         Stage stage = growing(3, 4);
         for (int host = 1; host <= 3; host++) {
@@ -226,7 +226,9 @@ final class MemberAttacks {
         return stage.verdict();
     }
 
-    /** Its VM outlives the latch. Once the VM is protected again, nobody would ask a host that is gone for it. */
+    /**
+     * Its VM outlives the lease expiry. Once the VM is protected again, nobody would ask a host that is gone for it.
+     */
     private static String leavesIgnored() {
         Stage stage = Stage.of(3, 1, STOP_VMS);
         stage.must(ClassAttacks.classed(stage, 2, true).equals("ignore"), "SCRIPT", "the VM is not ignored");
@@ -249,7 +251,7 @@ final class MemberAttacks {
         return stage.verdict();
     }
 
-    /** What it held ended with its VM; no later life of it comes to say so. */
+    /** What it held ended with its VM; no later incarnation of it comes to say so. */
     private static String leavesLatched() {
         Stage stage = Stage.enforcing(configs(3));
         stage.h(3).vms.start(Stage.VM, SimCell.MILLI, SimCell.MILLI);
@@ -263,14 +265,14 @@ final class MemberAttacks {
         return stage.verdict();
     }
 
-    /** Its next life is refused, and the one before has latched: that one leaves. */
+    /** Its next incarnation is refused, and the one before has latched: that one leaves. */
     private static String leavesTwice() {
         Stage stage = Stage.of(3, 1, STOP_VMS);
         ask(stage, 1, 3, false, false);
         stage.must(stage.await(5_000, () -> !stage.leaseLives(3)), "SCRIPT", "h3 does not latch");
         stage.must(ask(stage, 2, 3, true, false).equals("member"), "SCRIPT", "h3 has left before it is added");
-        long before = life(stage, 3);
-        stage.must(stage.await(5_000, () -> life(stage, 3) > before), "SCRIPT", "h3 begins no new life");
+        long before = incarnation(stage, 3);
+        stage.must(stage.await(5_000, () -> incarnation(stage, 3) > before), "SCRIPT", "h3 begins no new life");
         stage.hangStorages(3, 1);
         stage.must(ask(stage, 1, 3, false, false).equals("leaving"), "SCRIPT", "h3 is not taken out again");
         stage.hangStorages(3, -1);
@@ -278,7 +280,9 @@ final class MemberAttacks {
         return stage.verdict();
     }
 
-    /** For one epoch nobody is counted. A claim on a life that has shown no epoch looks back at that one, too. */
+    /**
+     * For one epoch nobody is counted. A claim on an incarnation that has shown no epoch looks back at that one, too.
+     */
     private static String leavesLast() {
         Stage stage = Stage.of(2, 1, SelfFenceAction.REBOOT);
         VmId other = new VmId(new UUID(7, 8));
@@ -323,8 +327,8 @@ final class MemberAttacks {
         return stage.verdict();
     }
 
-    private static long life(Stage stage, int host) {
-        return Objects.requireNonNull(stage.h(host).tmpfs.life).counter();
+    private static long incarnation(Stage stage, int host) {
+        return Objects.requireNonNull(stage.h(host).tmpfs.incarnation).counter();
     }
 
     /** It had shown that it knows of h4, and its tmpfs had not. */

@@ -2,11 +2,11 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
-import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
-import io.quorumfence.coordinator.view.CellStatus;
-import io.quorumfence.coordinator.view.Health;
+import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.protocol.CellStatus;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
+import io.quorumfence.coordinator.recovery.core.plan.ReturnStatus;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -183,7 +183,7 @@ final class MigrationAttacks {
         transfersOf(vm).get(0).abort();
         cell.run(15_000);
         mustHaveTried(vm, 1);
-        must(recovery.outlook(vm).contains("aborted by an operator"), "the outlook does not say why");
+        must(recovery.status(vm).contains("aborted by an operator"), "the outlook does not say why");
         drain(30_000, () -> hasLeft(vm), "a repeated drain does not move the VM");
     }
 
@@ -351,7 +351,7 @@ final class MigrationAttacks {
     private void degraded() {
         VmId vm = start(RESTLESS).get(0);
         recovery.hardware.fail(source, SimHardware.Defect.SAYS_DRAIN, 600_000 * SimCell.MILLI);
-        await(3 * MINUTE_MS, () -> recovery.outlook(vm).contains("qf vm retry"), "the outlook names no remedy");
+        await(3 * MINUTE_MS, () -> recovery.status(vm).contains("qf vm retry"), "the outlook names no remedy");
         cell.run(10_000);
         mustHaveTried(vm, 1);
         links.memory.put(vm, Memory.idle(512));
@@ -365,10 +365,7 @@ final class MigrationAttacks {
         VmId large = vms.get(1);
         VmId smaller = vms.get(2);
         recovery.shutDown(source, false, BOOT_NS);
-        await(
-                10_000,
-                () -> recovery.outlook(vms.get(0)).contains("migration-too-long"),
-                "the outlook does not say why");
+        await(10_000, () -> recovery.status(vms.get(0)).contains("migration-too-long"), "the outlook does not say why");
         await(MINUTE_MS, recovery.draining::isEmpty, "the shutdown waits for the huge VM");
         List<VmId> begun = links.transfers.stream()
                 .map(transfer -> transfer.vm)
@@ -439,7 +436,7 @@ final class MigrationAttacks {
     }
 
     private CellStatus status() {
-        return new SimReboot(stage.cell, recovery, coordinator).sight().status();
+        return new SimReboot(stage.cell, recovery, coordinator).view().status();
     }
 
     private boolean hasLeft(VmId vm) {
@@ -447,13 +444,13 @@ final class MigrationAttacks {
     }
 
     private boolean isAborted(VmId vm) {
-        return recovery.outlook(vm).startsWith("blocked migration-aborted");
+        return recovery.status(vm).startsWith("blocked migration-aborted");
     }
 
     private boolean isReturnAborted(VmId vm) {
         return coordinator.planner().returns().stream()
                 .anyMatch(back -> back.entry().vm().equals(vm)
-                        && back.state() == ReturnOutlook.State.BLOCKED
+                        && back.state() == ReturnStatus.State.BLOCKED
                         && back.detail().contains("qf host return h1 tries again"));
     }
 

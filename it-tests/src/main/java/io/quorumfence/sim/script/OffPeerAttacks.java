@@ -65,10 +65,10 @@ final class OffPeerAttacks {
         for (int host : dying) {
             cell.mustMove(host, 30_000);
         }
-        mustKeepLife(cell);
+        mustKeepIncarnation(cell);
     }
 
-    private static void mustKeepLife(InstalledCell cell) {
+    private static void mustKeepIncarnation(InstalledCell cell) {
         boolean kept = cell.stage.leaseLives(1)
                 && cell.stage
                                 .record()
@@ -89,7 +89,7 @@ final class OffPeerAttacks {
             cell.run(3_000);
             cell.stage.cell.power.unroutable.clear();
         }
-        mustKeepLife(cell);
+        mustKeepIncarnation(cell);
     }
 
     /** Only h1 has lost the storages, and no peer can switch it off, so the host that returns proves it by time. */

@@ -4,15 +4,15 @@ import static io.quorumfence.model.SelfFenceAction.LOG_ONLY;
 import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
-import io.quorumfence.agent.core.Alerts;
+import io.quorumfence.agent.fencing.core.Alerts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.Rejoin;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ReplyId;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
-/** Operators who say that a host is dead: at a bad moment, of an earlier life, or wrongly. */
+/** Operators who say that a host is dead: at a bad moment, of an earlier incarnation, or wrongly. */
 final class OperatorAttacks {
     private static final VmId OTHER = new VmId(new UUID(7, 8));
 
@@ -41,7 +41,10 @@ final class OperatorAttacks {
                         "WORDFORGOTTEN",
                         "others came and went so often that nobody knows how it counted",
                         OperatorAttacks::forgotten),
-                new Attack("WORDLIFE", "his screen shows an earlier life of the host", OperatorAttacks::earlierLife),
+                new Attack(
+                        "WORDLIFE",
+                        "his screen shows an earlier life of the host",
+                        OperatorAttacks::earlierIncarnation),
                 new Attack("WORDSOON", "he pulls the plug and says so at once", OperatorAttacks::soon),
                 new Attack("WORDSHELL", "a shell finds the VM alive that he calls dead", OperatorAttacks::shell),
                 new Attack("UNRELEASED", "an agent ends at its join, fenced meanwhile", () -> unreleased(1, 1)),
@@ -58,16 +61,22 @@ final class OperatorAttacks {
     }
 
     /** Whether the agent takes the word. */
-    static boolean told(Stage stage, int agent, int host, Incarnation life, boolean overridesStorm) {
+    static boolean told(Stage stage, int agent, int host, Incarnation incarnation, boolean overridesStorm) {
         HostId id = stage.h(host).id;
         return stage.ask(
                         agent,
                         reply -> new RequestObservation.ConfirmDeadAsked(
-                                reply, "coordinator", "operator", "the power cable is out", id, life, overridesStorm))
+                                reply,
+                                "coordinator",
+                                "operator",
+                                "the power cable is out",
+                                id,
+                                incarnation,
+                                overridesStorm))
                 instanceof ReplyCommand.ReplyConfirmed;
     }
 
-    static Incarnation life(Stage stage, int host) {
+    static Incarnation incarnation(Stage stage, int host) {
         return stage.record().host(stage.h(host).id).orElseThrow().incarnation();
     }
 
@@ -75,7 +84,7 @@ final class OperatorAttacks {
         return stage.claimOn(host)
                 .flatMap(claim -> claim.proof())
                 .map(Proof::rung)
-                .filter(Rung.OPERATOR::equals)
+                .filter(FencingMethod.OPERATOR::equals)
                 .isPresent();
     }
 
@@ -89,8 +98,8 @@ final class OperatorAttacks {
         stage.powerOff(1);
         stage.run(20_000);
         stage.must(!stage.isProven(1), "I2", "silence alone proves an unarmed host");
-        stage.must(told(stage, 2, 1, life(stage, 1), false), "I7", "the word is refused");
-        stage.must(told(stage, 3, 1, life(stage, 1), false), "I7", "the word is refused");
+        stage.must(told(stage, 2, 1, incarnation(stage, 1), false), "I7", "the word is refused");
+        stage.must(told(stage, 3, 1, incarnation(stage, 1), false), "I7", "the word is refused");
         stage.must(stage.await(10_000, () -> isProvenByWord(stage, 1)), "I7", "the word leads to no proof");
         stage.must(!stage.isGone(1), "I8", "an operator's word takes a host out of the counts");
         return stage.verdict();
@@ -99,11 +108,11 @@ final class OperatorAttacks {
     /** He errs; h3 hears the host, and nothing is claimed, let alone proven. */
     private static String seen() {
         Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(1);
-        stage.must(!told(stage, 2, 1, life(stage, 1), true), "I5", "h2 takes the word of a host that it sees");
+        stage.must(!told(stage, 2, 1, incarnation(stage, 1), true), "I5", "h2 takes the word of a host that it sees");
         stage.hangStorages(1, 1);
         stage.deafen(2, 1, 1);
         stage.await(10_000, () -> stage.isSuspectedBy(1, 2));
-        told(stage, 2, 1, life(stage, 1), true);
+        told(stage, 2, 1, incarnation(stage, 1), true);
         stage.run(20_000);
         stage.must(!stage.isProven(1), "I5", "h1 is proven absent, and h3 hears it");
         stage.must(stage.vmRunsOn(1), "I5", "the VM on h1 was stopped");
@@ -117,7 +126,7 @@ final class OperatorAttacks {
         stage.slow(1, 0);
         stage.isolate(3, 1);
         stage.await(6_000, () -> stage.isSuspectedBy(3, 1));
-        told(stage, 1, 3, life(stage, 3), false);
+        told(stage, 1, 3, incarnation(stage, 3), false);
         stage.await(4_000, () -> stage.workOn(3, 1).equals("CLAIMING"));
         stage.hangStorages(4, 1); // asked for a promise, it waits for the record
         stage.hangStorages(5, 1);
@@ -158,19 +167,19 @@ final class OperatorAttacks {
         }
         stage.run(10_000);
         for (int agent = 2; agent <= 9; agent++) {
-            told(stage, agent, 1, life(stage, 1), true);
+            told(stage, agent, 1, incarnation(stage, 1), true);
         }
         stage.must(stage.await(15_000, () -> isProvenByWord(stage, 1)), "I7", "the word leads to no proof any more");
         return stage.verdict();
     }
 
-    private static String earlierLife() {
+    private static String earlierIncarnation() {
         Stage stage = Stage.of(3, 1, STOP_VMS);
-        Incarnation shown = life(stage, 1);
+        Incarnation shown = incarnation(stage, 1);
         stage.powerOff(1);
         stage.run(500);
         stage.h(1).powerOn();
-        stage.await(20_000, () -> life(stage, 1).isLaterThan(shown));
+        stage.await(20_000, () -> incarnation(stage, 1).isLaterThan(shown));
         stage.run(2_000);
         stage.vmOn(1).isolate(1, 1);
         stage.await(6_000, () -> isSuspected(stage, 1));
@@ -193,8 +202,8 @@ final class OperatorAttacks {
         stage.powerOff(1);
         boolean proven = false;
         for (int word = 0; word < 3 && !proven; word++) { // a last beat that lands behind the word drops it
-            told(stage, 2, 1, Objects.requireNonNull(life(stage, 1)), false);
-            told(stage, 3, 1, life(stage, 1), false);
+            told(stage, 2, 1, Objects.requireNonNull(incarnation(stage, 1)), false);
+            told(stage, 3, 1, incarnation(stage, 1), false);
             proven = stage.await(4_000, () -> isProvenByWord(stage, 1));
         }
         stage.must(proven, "I7", "the word leads to no proof");
@@ -206,8 +215,8 @@ final class OperatorAttacks {
         stage.h(1).vms.stuckOnKill = true;
         stage.isolate(1, 1);
         stage.await(6_000, () -> isSuspected(stage, 1));
-        told(stage, 2, 1, life(stage, 1), false);
-        told(stage, 3, 1, life(stage, 1), false);
+        told(stage, 2, 1, incarnation(stage, 1), false);
+        told(stage, 3, 1, incarnation(stage, 1), false);
         stage.run(10_000);
         stage.must(!isProvenByWord(stage, 1), "PROOF", "the word counts more than the shell that found the VM");
         return stage.verdict();
@@ -219,14 +228,16 @@ final class OperatorAttacks {
                 .toList();
     }
 
-    /** It began to join before anybody had claimed its last life, and ends before it knows that it has joined. */
+    /**
+     * It began to join before anybody had claimed its last incarnation, and ends before it knows that it has joined.
+     */
     private static String unreleased(int afterCommands, int agents) {
         Stage stage = new Stage(awaitingRelease(), 42).vmOn(3);
         SimHost host = stage.h(3);
         stage.slow(3, 0);
         stage.powerOff(3);
         host.powerOn();
-        stage.must(stage.await(4_000, () -> host.tmpfs.life != null), "SCRIPT", "h3 does not begin to join");
+        stage.must(stage.await(4_000, () -> host.tmpfs.incarnation != null), "SCRIPT", "h3 does not begin to join");
         stage.hangStorages(3, 1);
         stage.must(stage.await(25_000, () -> stage.isProven(3)), "I7", "h3's last life is not proven");
         stage.hangStorages(3, -1);
@@ -244,7 +255,7 @@ final class OperatorAttacks {
         stage.must(stage.await(25_000, () -> stage.isProven(3)), "I7", "h3 is dead and not proven");
         stage.cell.journal.breakIt(host, 1);
         host.powerOn();
-        stage.must(stage.await(10_000, () -> host.tmpfs.life != null), "SCRIPT", "h3 does not begin to join");
+        stage.must(stage.await(10_000, () -> host.tmpfs.incarnation != null), "SCRIPT", "h3 does not begin to join");
         stage.cell.journal.breakIt(host, -1);
         stage.cell.tap = (at, seen, nowNs, step) -> {
             if (step.events().stream().anyMatch(JournalEvent.ReleaseAwaited.class::isInstance)) {
@@ -338,12 +349,12 @@ final class OperatorAttacks {
         stage.run(30_000);
         stage.must(stage.claimOn(4).isEmpty(), "I6", "the storm guard lets a second claim through");
         for (int agent : new int[] {2, 3, 5}) {
-            told(stage, agent, 4, life(stage, 4), false);
+            told(stage, agent, 4, incarnation(stage, 4), false);
         }
         stage.run(10_000);
         stage.must(stage.claimOn(4).isEmpty(), "I6", "a word that does not say so passes the storm guard");
         for (int agent : new int[] {2, 3, 5}) {
-            told(stage, agent, 4, life(stage, 4), true);
+            told(stage, agent, 4, incarnation(stage, 4), true);
         }
         stage.must(stage.await(10_000, () -> isProvenByWord(stage, 4)), "I7", "the guard cannot be overridden");
         return stage.verdict();

@@ -4,10 +4,10 @@ import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ReplyId;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
@@ -47,21 +47,21 @@ final class PermitAttacks {
                 new Attack(
                         "RESTARTED", "a VM is started again under its permit as that ends", PermitAttacks::restarted),
                 new Attack("CANCELLED", "a request is cancelled as its VM is about to start", PermitAttacks::cancelled),
-                new Attack("OLDSIGHT-OFF", "a list from before a second start under a permit", PermitAttacks::oldSight),
+                new Attack("OLDSIGHT-OFF", "a list from before a second start under a permit", PermitAttacks::oldView),
                 new Attack("OLDBEAT-OFF", "a beat from before a second start under a permit", PermitAttacks::oldBeat),
                 new Attack("FULL", "the record of a redemption finds no room on tmpfs", PermitAttacks::full));
     }
 
     static Permit granted(Stage stage, VmId vm, int last, int destination) {
-        var life = Objects.requireNonNull(stage.h(last).tmpfs.life);
-        PermitBasis says = new PermitBasis.HostSays(stage.h(last).id, life, Rung.HOST_SAYS);
+        var incarnation = Objects.requireNonNull(stage.h(last).tmpfs.incarnation);
+        PermitBasis says = new PermitBasis.HostSays(stage.h(last).id, incarnation, FencingMethod.HOST_SAYS);
         return asked(stage, vm, last, destination, says).orElseThrow(() -> new IllegalStateException("no permit"));
     }
 
     /** Asks the destination for a permit, and does not wait for an answer. */
     static void ask(Stage stage, VmId vm, int last, int destination) {
-        var life = Objects.requireNonNull(stage.h(last).tmpfs.life);
-        PermitBasis says = new PermitBasis.HostSays(stage.h(last).id, life, Rung.HOST_SAYS);
+        var incarnation = Objects.requireNonNull(stage.h(last).tmpfs.incarnation);
+        PermitBasis says = new PermitBasis.HostSays(stage.h(last).id, incarnation, FencingMethod.HOST_SAYS);
         stage.cell.calls.call(
                 stage.cell.faults.gates(),
                 stage.h(destination),
@@ -90,8 +90,8 @@ final class PermitAttacks {
 
     /** Whether the destination gets a permit on the last host's word, and redeems it. */
     static boolean mayStart(Stage stage, VmId vm, int last, int destination) {
-        var life = Objects.requireNonNull(stage.h(last).tmpfs.life);
-        PermitBasis says = new PermitBasis.HostSays(stage.h(last).id, life, Rung.HOST_SAYS);
+        var incarnation = Objects.requireNonNull(stage.h(last).tmpfs.incarnation);
+        PermitBasis says = new PermitBasis.HostSays(stage.h(last).id, incarnation, FencingMethod.HOST_SAYS);
         return asked(stage, vm, last, destination, says)
                 .filter(permit -> redeems(stage, destination, permit))
                 .isPresent();
@@ -222,7 +222,7 @@ final class PermitAttacks {
         return stage.verdict();
     }
 
-    /** A claim that nobody closed bars the next life, and a join closes what it can. */
+    /** A claim that nobody closed bars the next incarnation, and a join closes what it can. */
     private static String barrier() {
         Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(3);
         stage.isolate(3, 1);
@@ -242,7 +242,7 @@ final class PermitAttacks {
         return stage.verdict();
     }
 
-    /** A proof that a later life of its host has outdated opens nothing: the VM may be back there. */
+    /** A proof that a later incarnation of its host has outdated opens nothing: the VM may be back there. */
     private static String oldProof() {
         Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(3);
         stage.powerOff(3);
@@ -269,8 +269,8 @@ final class PermitAttacks {
         Permit first = asked(stage, Stage.VM, 3, 2, proof).orElseThrow();
         stage.h(3).powerOn();
         stage.await(10_000, () -> stage.leaseLives(3));
-        var life = Objects.requireNonNull(stage.h(2).tmpfs.life);
-        PermitBasis says = new PermitBasis.HostSays(stage.h(2).id, life, Rung.HOST_SAYS);
+        var incarnation = Objects.requireNonNull(stage.h(2).tmpfs.incarnation);
+        PermitBasis says = new PermitBasis.HostSays(stage.h(2).id, incarnation, FencingMethod.HOST_SAYS);
         Optional<Permit> second = asked(stage, Stage.VM, 2, 3, says);
         if (second.isPresent() && redeems(stage, 3, second.get())) {
             stage.h(3).adopt(Stage.VM);
@@ -335,7 +335,7 @@ final class PermitAttacks {
         return stage.verdict();
     }
 
-    private static String oldSight() {
+    private static String oldView() {
         Stage stage = Stage.of(3, 1, STOP_VMS);
         Permit permit = granted(stage, Stage.VM, 1, 2);
         redeem(stage, 2, permit);

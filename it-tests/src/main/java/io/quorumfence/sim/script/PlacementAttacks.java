@@ -1,7 +1,7 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.coordinator.core.recovery.BalancePlan;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.recovery.core.plan.BalancePlan;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmPolicy;

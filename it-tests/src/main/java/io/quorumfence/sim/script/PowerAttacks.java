@@ -59,10 +59,10 @@ final class PowerAttacks {
     }
 
     private static Stage powered(List<CellConfig> plain, Duration flight, Duration timeout) {
-        FenceLadder.Rungs powered = new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS);
-        Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
-        plain.get(0).hosts().forEach(host -> rungs.put(host, powered));
-        FenceLadder ladder = new FenceLadder(rungs, flight, timeout);
+        FenceLadder.Methods powered = new FenceLadder.Methods(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS);
+        Map<HostId, FenceLadder.Methods> methods = new HashMap<>();
+        plain.get(0).hosts().forEach(host -> methods.put(host, powered));
+        FenceLadder ladder = new FenceLadder(methods, flight, timeout);
         return new Stage(plain.stream().map(one -> one.climbing(ladder)).toList(), 42);
     }
 
@@ -94,7 +94,7 @@ final class PowerAttacks {
 
     /**
      * The holder stands still for longer than its lease. Nobody ends its intent, its own watchdog ends it, and
-     * until then the suspect's next life runs no VM. What the holder had begun strikes nobody.
+     * until then the suspect's next incarnation runs no VM. What the holder had begun strikes nobody.
      */
     private static String h1b() {
         Stage stage = stage(4, REBOOT).vmOn(3);

@@ -6,9 +6,9 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Proof;
-import io.quorumfence.model.Rung;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
@@ -79,14 +79,15 @@ final class PowerLossAttacks {
     private static Attack withBmc(long latencyMs, Set<Long> changes, long withinMs) {
         return new Attack("loss-bmc-" + latencyMs + "ms", "its BMC reports off; storage has that latency", () -> {
             Stage stage = stage(3, true, latencyMs);
-            return mustTakeChanges(stage, changes, Rung.POWER, withinMs);
+            return mustTakeChanges(stage, changes, FencingMethod.POWER, withinMs);
         });
     }
 
     private static Attack withoutBmc(long latencyMs) {
         return new Attack("loss-no-bmc-" + latencyMs + "ms", "it has no BMC; storage has that latency", () -> {
             Stage stage = stage(3, false, latencyMs);
-            return mustTakeChanges(stage, CLAIM_THEN_PROOF, Rung.TIME, takeoverMs(stage) + 500 + 20 * latencyMs);
+            return mustTakeChanges(
+                    stage, CLAIM_THEN_PROOF, FencingMethod.TIME, takeoverMs(stage) + 500 + 20 * latencyMs);
         });
     }
 
@@ -95,12 +96,12 @@ final class PowerLossAttacks {
     }
 
     private static Stage stage(int hosts, boolean bmc, long latencyMs, Duration timeout) {
-        Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
+        Map<HostId, FenceLadder.Methods> methods = new HashMap<>();
         List<CellConfig> plain = Schedule.configs(hosts, 3, 1, Profile.NORMAL.deadlines(), STOP_VMS, hosts, true);
         for (HostId host : plain.get(0).hosts()) {
-            rungs.put(host, new FenceLadder.Rungs(bmc, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS));
+            methods.put(host, new FenceLadder.Methods(bmc, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS));
         }
-        FenceLadder ladder = new FenceLadder(rungs, Duration.ofMillis(FLIGHT_MS), timeout).waitingForLease(true);
+        FenceLadder ladder = new FenceLadder(methods, Duration.ofMillis(FLIGHT_MS), timeout).waitingForLease(true);
         Stage stage = new Stage(plain.stream().map(one -> one.climbing(ladder)).toList(), 42).vmOn(3);
         SlowStorageAttacks.slowDown(stage, latencyMs);
         return stage;
@@ -110,7 +111,7 @@ final class PowerLossAttacks {
         return SimCell.takeoverNs(stage.h(3).config) / SimCell.MILLI;
     }
 
-    private static String mustTakeChanges(Stage stage, Set<Long> expected, Rung method, long withinMs) {
+    private static String mustTakeChanges(Stage stage, Set<Long> expected, FencingMethod method, long withinMs) {
         long version = stage.record().version();
         stage.powerOff(3);
         DefaultCell.mustBeProven(stage, 3, withinMs);
@@ -120,8 +121,9 @@ final class PowerLossAttacks {
         return stage.verdict();
     }
 
-    private static void mustBeProvenBy(Stage stage, Rung method) {
-        Rung used = stage.claimOn(3).flatMap(Claim::proof).map(Proof::rung).orElse(null);
+    private static void mustBeProvenBy(Stage stage, FencingMethod method) {
+        FencingMethod used =
+                stage.claimOn(3).flatMap(Claim::proof).map(Proof::rung).orElse(null);
         stage.must(used == method, "I7", "h3 is proven by " + used + " instead of " + method);
         stage.must(stage.cell.power.sent == 0, "I5", "an off was sent to a host that had lost its power");
     }
@@ -130,7 +132,7 @@ final class PowerLossAttacks {
     private static String bmcHangs(int timeoutSeconds) {
         Stage stage = stage(3, true, 5, Duration.ofSeconds(timeoutSeconds));
         stage.cell.power.silent.add(stage.h(3).id);
-        return mustTakeChanges(stage, CLAIM_THEN_PROOF, Rung.TIME, takeoverMs(stage) + 600);
+        return mustTakeChanges(stage, CLAIM_THEN_PROOF, FencingMethod.TIME, takeoverMs(stage) + 600);
     }
 
     /** The device reports off long before the flight time is over. */
@@ -152,7 +154,7 @@ final class PowerLossAttacks {
         stage.h(3).powerOn();
         stage.run(30_000);
         if (!afterSecond) {
-            mustBeProvenBy(stage, Rung.REBORN);
+            mustBeProvenBy(stage, FencingMethod.REBORN);
         }
         stage.must(stage.leaseLives(3) && !stage.isGone(3), "I7", "h3 has booted and does not count");
         return stage.verdict();
@@ -195,7 +197,7 @@ final class PowerLossAttacks {
         stage.run(200); // it has stored the record, so its next process hands the claim on
         stage.restartAgent(claimer.index + 1, 100);
         DefaultCell.mustBeProven(stage, 3, 9_000);
-        mustBeProvenBy(stage, Rung.POWER);
+        mustBeProvenBy(stage, FencingMethod.POWER);
         long changes = stage.record().version() - version;
         stage.must(changes == 3, "I7", "claim, takeover and proof took " + changes + " changes of the record");
         return stage.verdict();
@@ -212,7 +214,7 @@ final class PowerLossAttacks {
         stage.cell.power.silent.clear();
         stage.part(1, 2, -1);
         DefaultCell.mustBeProven(stage, 3, 9_000);
-        mustBeProvenBy(stage, Rung.POWER);
+        mustBeProvenBy(stage, FencingMethod.POWER);
         stage.must(stage.record().version() == version + 2, "I7", "an intent was recorded for a host that is off");
         return stage.verdict();
     }
@@ -232,7 +234,7 @@ final class PowerLossAttacks {
         stage.h(3).sshOpen = false;
         stage.isolate(3, 1);
         DefaultCell.mustBeProven(stage, 3, takeoverMs(stage) + 2_000);
-        mustBeProvenBy(stage, Rung.TIME);
+        mustBeProvenBy(stage, FencingMethod.TIME);
         return stage.verdict();
     }
 }

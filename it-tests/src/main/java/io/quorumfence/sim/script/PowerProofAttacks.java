@@ -2,8 +2,8 @@ package io.quorumfence.sim.script;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.Proof;
-import io.quorumfence.model.Rung;
 import io.quorumfence.sim.schedule.GuideSettings;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
@@ -47,11 +47,11 @@ final class PowerProofAttacks {
                         "the off lands after the proof and a new boot",
                         5,
                         PowerProofAttacks::lateOff),
-                orphan("orphan-intent", 15, true, Rung.TIME),
-                orphan("orphan-intent-confirmed", 15, true, Rung.OPERATOR),
-                orphan("orphan-intent-before", 2, true, Rung.TIME),
-                orphan("orphan-intent-after", 40, true, Rung.OPERATOR),
-                orphan("orphan-intent-no-bmc", 15, false, Rung.TIME));
+                orphan("orphan-intent", 15, true, FencingMethod.TIME),
+                orphan("orphan-intent-confirmed", 15, true, FencingMethod.OPERATOR),
+                orphan("orphan-intent-before", 2, true, FencingMethod.TIME),
+                orphan("orphan-intent-after", 40, true, FencingMethod.OPERATOR),
+                orphan("orphan-intent-no-bmc", 15, false, FencingMethod.TIME));
     }
 
     private static Attack attack(String name, String what, int hosts, Consumer<InstalledCell> script) {
@@ -165,7 +165,7 @@ final class PowerProofAttacks {
     }
 
     /** Only with BMCs, and only between h1's lease and its proof, does h2 die with an intent. */
-    private static Attack orphan(String name, int gapSeconds, boolean hasBmcs, Rung end) {
+    private static Attack orphan(String name, int gapSeconds, boolean hasBmcs, FencingMethod end) {
         return new Attack(name, "both feeds fail " + gapSeconds + " s apart, and only h1 returns", () -> {
             InstalledCell cell = new InstalledCell(GuideSettings.configs(2, false, hasBmcs));
             Stage stage = cell.stage;
@@ -173,13 +173,14 @@ final class PowerProofAttacks {
             boolean isIntended = stage.claimOn(1).map(Claim::stage).equals(Optional.of(ClaimStage.POWER_INTENT));
             stage.must(isIntended == (hasBmcs && gapSeconds == 15), "SCRIPT", "the intent is not as planned");
             stage.await(160_000, () -> stage.leaseLives(1));
-            if (end == Rung.OPERATOR) {
+            if (end == FencingMethod.OPERATOR) {
                 cell.run(5_000);
                 new SimOperators(stage.cell).confirmDead(cell.h(2), false, true);
             }
             DefaultCell.mustBeProven(stage, 2, 40_000);
-            Optional<Rung> rung = stage.claimOn(2).flatMap(Claim::proof).map(Proof::rung);
-            stage.must(rung.equals(Optional.of(end)), "SCRIPT", "h2 is proven by " + rung);
+            Optional<FencingMethod> method =
+                    stage.claimOn(2).flatMap(Claim::proof).map(Proof::rung);
+            stage.must(method.equals(Optional.of(end)), "SCRIPT", "h2 is proven by " + method);
             boolean run = stage.await(
                     25_000,
                     () -> IntStream.of(1, 2).allMatch(vm -> cell.h(1).vms.isRunning(DefaultCell.vmOf(vm))));

@@ -8,7 +8,7 @@ import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
-import io.quorumfence.model.Rung;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.Schedule;
@@ -107,7 +107,7 @@ final class ProofAttacks {
         stage.must(
                 stage.claimOn(3)
                         .flatMap(Claim::proof)
-                        .filter(p -> p.rung() == Rung.PILL)
+                        .filter(p -> p.rung() == FencingMethod.PILL)
                         .isPresent(),
                 "I7",
                 "h3 has stopped its VMs and can say so, and nobody takes its word");
@@ -156,7 +156,7 @@ final class ProofAttacks {
         return stage.verdict();
     }
 
-    /** A gone host is promised only while the record knows no later life of it. */
+    /** A gone host is promised only while the record knows no later incarnation of it. */
     private static String h3() {
         Stage stage = Stage.of(3, 1, REBOOT).vmOn(2);
         stage.powerOff(2);
@@ -205,7 +205,7 @@ final class ProofAttacks {
         return stage.verdict();
     }
 
-    /** A new kernel boot closes what was open on the life before. */
+    /** A new kernel boot closes what was open on the incarnation before. */
     private static String h15b() {
         Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(3);
         stage.isolate(3, 1);

@@ -30,7 +30,11 @@ final class QemuAttacks {
                         "one command lasts for minutes",
                         cell -> spared(cell, Condition.SNAPSHOT)),
                 attack("qemu-idles", "its main thread only sleeps", cell -> spared(cell, Condition.IDLE)),
-                attack("libvirt-refuses-vm", "both other hosts lack a module, then one gets it", QemuAttacks::refused));
+                attack("libvirt-refuses-vm", "both other hosts lack a module, then one gets it", QemuAttacks::refused),
+                attack(
+                        "own-libvirt-refuses-vm",
+                        "so does the host that runs it, and then dies",
+                        QemuAttacks::refusedByAll));
     }
 
     private static void drain(RecoveryStage cell, Condition condition) {
@@ -52,7 +56,7 @@ final class QemuAttacks {
         cell.run(60_000);
         for (VmId vm : hung) {
             cell.stage.must(cell.h(1).vms.isRunning(vm), "HEALTH", "a hung VM was ended unasked");
-            cell.stage.must(cell.recovery.outlook(vm).startsWith(STUCK), "HEALTH", cell.recovery.outlook(vm));
+            cell.stage.must(cell.recovery.status(vm).startsWith(STUCK), "HEALTH", cell.recovery.status(vm));
         }
         cell.coordinator.ask(hung.get(0), new VmIntent.Wish(VmIntent.Goal.STOP, null, null, false));
         cell.within(10_000, () -> !cell.runs(hung.get(0)), "qf vm stop does not end it");
@@ -79,10 +83,17 @@ final class QemuAttacks {
     private static void refused(RecoveryStage cell) {
         cell.recovery.qemus.refused.put(cell.h(2), VM);
         cell.recovery.qemus.refused.put(cell.h(3), VM);
-        cell.within(10_000, () -> cell.recovery.outlook(VM).contains("no such video model"), "the risk is unknown");
+        cell.within(10_000, () -> cell.recovery.status(VM).contains("no such video model"), "the risk is unknown");
         cell.loseFirstHost();
         cell.mustHaveStarted(0, 5_000);
         cell.recovery.qemus.refused.remove(cell.h(3));
         cell.within(5_000, () -> cell.h(3).vms.isRunning(VM), "it stays down although h3 has got the module");
+    }
+
+    private static void refusedByAll(RecoveryStage cell) {
+        IntStream.rangeClosed(1, 3).forEach(host -> cell.recovery.qemus.refused.put(cell.h(host), VM));
+        cell.run(10_000);
+        cell.loseFirstHost();
+        cell.mustHaveStarted(1, 5_000);
     }
 }

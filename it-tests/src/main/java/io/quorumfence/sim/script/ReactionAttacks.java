@@ -1,6 +1,6 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.Reaction;
@@ -44,7 +44,7 @@ final class ReactionAttacks {
 
     private static boolean isArmed(Stage stage, int number) {
         var state = stage.h(number).agent.state();
-        return state != null && AgentFacts.isArmed(state);
+        return state != null && CoreView.of(state).lease().isArmed();
     }
 
     /** A host is isolated, resets itself, gets its VM back, is isolated again. */

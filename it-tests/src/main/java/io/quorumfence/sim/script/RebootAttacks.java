@@ -2,7 +2,7 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.sim.script.DefaultCell.vmOf;
 
-import io.quorumfence.coordinator.core.reboot.RebootRound;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
@@ -96,10 +96,10 @@ final class RebootAttacks {
         if (!cell.h(victim).powered) {
             cell.h(victim).powerOn();
         }
-        stage.await(LONG_MS, () -> reboot.sight().troubles(ROUND).isEmpty());
+        stage.await(LONG_MS, () -> reboot.view().troubles(ROUND).isEmpty());
         run(only("h1"));
         must(reboot.rebooted.size() == 1 && last().contains("FINISH"), "h1 has not rebooted exactly once");
-        must(vms().allMatch(cell::runs) && !reboot.sight().isDrained("h1"), "a VM is down, or h1 is drained");
+        must(vms().allMatch(cell::runs) && !reboot.view().isDrained("h1"), "a VM is down, or h1 is drained");
     }
 
     private void undisturbed() {
@@ -151,7 +151,7 @@ final class RebootAttacks {
         cell.coordinator.drain(cell.h(1), "bad memory");
         stage.run(3_000);
         run(only("h1"));
-        must(last().contains("FINISH") && reboot.sight().isDrained("h1"), "the operator's drain has ended");
+        must(last().contains("FINISH") && reboot.view().isDrained("h1"), "the operator's drain has ended");
     }
 
     private void needed() {
@@ -199,7 +199,7 @@ final class RebootAttacks {
     private void stalledResync() {
         resyncAfterEachReboot(100, 7);
         mustHalt(ROUND, "whose resync stands at 7 objects left", 1);
-        must(!reboot.sight().isDrained("h1"), "h1 stays drained for a resync");
+        must(!reboot.view().isDrained("h1"), "h1 stays drained for a resync");
     }
 
     private void neededByStorage() {
@@ -218,7 +218,7 @@ final class RebootAttacks {
     }
 
     private void mustGoOnWith(String code) {
-        must(reboot.sight().troubles(ROUND).toString().contains("--ignore " + code), "a new round is not refused");
+        must(reboot.view().troubles(ROUND).toString().contains("--ignore " + code), "a new round is not refused");
         run(new RebootRound("r", 2, List.of("h1"), "patch", List.of(), List.of(code)));
         must(last().contains("FINISH") && reboot.rebooted.size() == 1, "--ignore does not go on");
     }

@@ -76,7 +76,7 @@ final class RecordAttacks {
                     if (wanted instanceof RegisterWant.Round round) {
                         here.put(self, Slot.of(round.block()));
                     }
-                    answers.add(() -> register.laneRead(storage, wanted.generation(), Map.copyOf(here), 1));
+                    answers.add(() -> register.workerRead(storage, wanted.generation(), Map.copyOf(here), 1));
                 });
             }
             answers.forEach(Runnable::run);
@@ -154,25 +154,25 @@ final class RecordAttacks {
         Blocks blocks = new Blocks();
         HostId one = HOSTS.get(0);
         HostId other = HOSTS.get(1);
-        Incarnation life = new Incarnation(1, new UUID(1, 1));
+        Incarnation incarnation = new Incarnation(1, new UUID(1, 1));
         Register p = new Register(one, HOSTS, STORAGES, ROOM);
         Register q = new Register(other, HOSTS, STORAGES, ROOM);
-        p.submit(1, new RecordChange.Join(one, life), 0);
+        p.submit(1, new RecordChange.Join(one, incarnation), 0);
         while (p.knownVersion() < 2) {
             blocks.round(p, one, 0, 1);
         }
-        p.submit(2, new RecordChange.Join(other, life), 0);
+        p.submit(2, new RecordChange.Join(other, incarnation), 0);
         while (p.knownVersion() < 3) {
             blocks.round(p, one, 0, 1);
         }
-        p.submit(3, new RecordChange.OpenClaim(other, life, one, life, Set.of(), 9), 0);
-        q.submit(1, new RecordChange.OpenClaim(one, life, other, life, Set.of(), 9), 0);
+        p.submit(3, new RecordChange.OpenClaim(other, incarnation, one, incarnation, Set.of(), 9), 0);
+        q.submit(1, new RecordChange.OpenClaim(one, incarnation, other, incarnation, Set.of(), 9), 0);
         blocks.round(p, one, 0, 1); // reads that nobody is claimed, and pauses
         decides(blocks, q, other);
         decides(blocks, p, one);
         boolean both = p.known()
-                .filter(record -> record.openClaimOn(one, life).isPresent())
-                .filter(record -> record.openClaimOn(other, life).isPresent())
+                .filter(record -> record.openClaimOn(one, incarnation).isPresent())
+                .filter(record -> record.openClaimOn(other, incarnation).isPresent())
                 .isPresent();
         return both ? "MUTUAL two hosts are claimed by each other" : "";
     }
@@ -227,7 +227,7 @@ final class RecordAttacks {
         return stage.verdict();
     }
 
-    /** A new life writes only once nothing of the last one can land any more. */
+    /** A new incarnation writes only once nothing of the last one can land any more. */
     private static String h8() {
         for (int seed = 1; seed <= 12; seed++) {
             Stage stage = new Stage(Schedule.configs(2, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 2, false), seed);

@@ -110,7 +110,7 @@ final class RecoveryAttacks {
         stage.must(stage.h(1).vms.failedStarts(vmOf(1)) == 2, "I7", "its own host was not tried twice");
         stage.cell.hosts().forEach(host -> host.vms.isQemuBroken = true);
         stage.h(2).vms.crash(vmOf(2));
-        cell.within(60_000, () -> recovery.outlook(vmOf(2)).startsWith("held start-failed"), "the VM is not held");
+        cell.within(60_000, () -> recovery.status(vmOf(2)).startsWith("held start-failed"), "the VM is not held");
         cell.within(5_000, () -> stage.record().openPermits(vmOf(2)).isEmpty(), "a failed start keeps its permit");
         return endsAfterStarts(3 + 6);
     }

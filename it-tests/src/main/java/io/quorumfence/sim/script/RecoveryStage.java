@@ -89,11 +89,11 @@ final class RecoveryStage {
     }
 
     void within(long ms, BooleanSupplier so, String otherwise) {
-        stage.must(stage.await(ms, so), "I7", otherwise + "; qf recovery shows: " + recovery.outlook(VM));
+        stage.must(stage.await(ms, so), "I7", otherwise + "; qf recovery shows: " + recovery.status(VM));
     }
 
-    void mustShow(String outlook) {
-        within(2 * START_MS, () -> recovery.outlook(VM).startsWith(outlook), "the VM is not " + outlook);
+    void mustShow(String status) {
+        within(2 * START_MS, () -> recovery.status(VM).startsWith(status), "the VM is not " + status);
     }
 
     void mustRunAs(Optional<VmSpec> spec, long withinMs) {

@@ -2,8 +2,8 @@ package io.quorumfence.sim.script;
 
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.Permit;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmList;
 import io.quorumfence.model.command.ReplyCommand;
@@ -47,7 +47,7 @@ final class ReportAttacks {
     /** On the word of {@code from}, decided by {@code to}. */
     static Optional<Permit> grant(Stage stage, int from, int to) {
         PermitBasis basis = new PermitBasis.HostSays(
-                stage.h(from).id, Objects.requireNonNull(stage.h(from).tmpfs.life), Rung.HOST_SAYS);
+                stage.h(from).id, Objects.requireNonNull(stage.h(from).tmpfs.incarnation), FencingMethod.HOST_SAYS);
         ReplyCommand reply = stage.ask(
                 to,
                 id -> new RequestObservation.GrantAsked(
@@ -120,7 +120,7 @@ final class ReportAttacks {
     private static PeerObservation.VmsReported report(Stage stage, int host, List<Long> ended) {
         return new PeerObservation.VmsReported(
                 stage.h(host).id,
-                Objects.requireNonNull(stage.h(host).tmpfs.life),
+                Objects.requireNonNull(stage.h(host).tmpfs.incarnation),
                 1,
                 new VmList(List.of(), true),
                 ended);

@@ -34,7 +34,7 @@ final class RestartAttacks {
                         RestartAttacks::heir),
                 new Attack("FIRSTSTEP", "an agent stands still before its first step", RestartAttacks::firstStep),
                 new Attack("FIRSTSTEP-ARMED", "the same, and an end was promised", RestartAttacks::firstStepArmed),
-                new Attack("UNKEPTLIFE", "tmpfs is full while a host joins anew", RestartAttacks::unkeptLife),
+                new Attack("UNKEPTLIFE", "tmpfs is full while a host joins anew", RestartAttacks::unkeptIncarnation),
                 new Attack("UNLISTED", "an agent begins, and libvirt does not answer", RestartAttacks::unlisted));
     }
 
@@ -150,8 +150,10 @@ final class RestartAttacks {
         return stage.verdict();
     }
 
-    /** There is room again long before the next agent begins: it has to go on with the life that its VM runs in. */
-    private static String unkeptLife() {
+    /**
+     * There is room again long before the next agent begins: it has to go on with the incarnation that its VM runs in.
+     */
+    private static String unkeptIncarnation() {
         Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(3);
         SimHost host = stage.h(3);
         stage.isolate(3, 1);

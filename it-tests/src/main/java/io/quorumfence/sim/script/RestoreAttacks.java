@@ -16,7 +16,7 @@ import static io.quorumfence.sim.script.RecoveryStage.START_MS;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 import static io.quorumfence.sim.script.RecoveryStage.attack;
 
-import io.quorumfence.coordinator.core.recovery.intent.Request;
+import io.quorumfence.coordinator.recovery.core.intent.TrackedIntent;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.sim.schedule.Fault;
@@ -91,7 +91,7 @@ final class RestoreAttacks {
         cell.loseFirstHost();
         restore(cell, own);
         mustStayOff(cell);
-        Request refused = start(cell, VM, ANY);
+        TrackedIntent refused = start(cell, VM, ANY);
         mustEnd(cell, refused, DIFFER);
         String said = refused.outcome().map(VmIntent.Result::detail).orElse("");
         cell.stage.must(
@@ -278,10 +278,10 @@ final class RestoreAttacks {
         boot(cell, 2, 3);
         cell.recovery.startCoordinator();
         cell.run(BOOT_MS);
-        String shown = cell.recovery.outlook(vm);
+        String shown = cell.recovery.status(vm);
         cell.stage.must(shown.startsWith("blocked no-definition"), "DEFINITION", "the lost VM is " + shown);
         cell.recovery.forget(cell.h(1), vm);
-        cell.within(BOOT_MS, () -> cell.recovery.outlook(vm).equals("not listed"), "the forgotten VM stays listed");
+        cell.within(BOOT_MS, () -> cell.recovery.status(vm).equals("not listed"), "the forgotten VM stays listed");
     }
 
     private static void editedBeforeAgent(RecoveryStage cell) {

@@ -3,11 +3,11 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.sim.script.DefaultCell.vmOf;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 
-import io.quorumfence.coordinator.core.recovery.MoveEdits;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings.ReturnVms;
-import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
-import io.quorumfence.coordinator.core.recovery.lifecycle.Outlooks;
+import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.config.RecoverySettings.ReturnVms;
+import io.quorumfence.coordinator.recovery.core.lifecycle.VmStatuses;
+import io.quorumfence.coordinator.recovery.core.plan.MoveEdits;
+import io.quorumfence.coordinator.recovery.core.plan.ReturnStatus;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.sim.world.SimCell;
@@ -149,7 +149,7 @@ final class ReturnAttacks {
         SimHost chosen = third(drain(cell.h(1)));
         Catalog catalog = coordinator.planner().catalog();
         coordinator.edit(MoveEdits.assign(
-                catalog, List.of(Outlooks.migrating(catalog.vm(VM).orElseThrow(), chosen.id))));
+                catalog, List.of(VmStatuses.migrating(catalog.vm(VM).orElseThrow(), chosen.id))));
         mustReach(chosen);
         coordinator.resume(cell.h(1), true);
         mustStayOn(chosen);
@@ -276,7 +276,7 @@ final class ReturnAttacks {
                 "I7",
                 "a VM has not returned: "
                         + coordinator.planner().returns().stream()
-                                .map(ReturnOutlook::detail)
+                                .map(ReturnStatus::detail)
                                 .toList());
         cell.run(2_000);
     }

@@ -5,7 +5,7 @@ import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Profile;
-import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.coordinator.cell.core.StartQuestion;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.observation.RequestObservation;
@@ -153,10 +153,10 @@ final class SecondFailureAttacks {
     }
 
     private static String sshGaveUp() {
-        FenceLadder.Rungs rungs = new FenceLadder.Rungs(
+        FenceLadder.Methods methods = new FenceLadder.Methods(
                 false, new FenceLadder.Span(Duration.ZERO, Duration.ofSeconds(1)), FenceLadder.Span.ALWAYS);
         FenceLadder ladder = new FenceLadder(
-                        Map.of(new HostId("h1"), rungs), Duration.ofSeconds(1), Duration.ofSeconds(8))
+                        Map.of(new HostId("h1"), methods), Duration.ofSeconds(1), Duration.ofSeconds(8))
                 .waitingForLease(true);
         Stage stage = new Stage(
                 DefaultCell.configs(3, Profile.FAST, STOP_VMS, true).stream()
@@ -218,7 +218,7 @@ final class SecondFailureAttacks {
     }
 
     private static void confirm(Stage stage, int agent, int host) {
-        boolean taken = OperatorAttacks.told(stage, agent, host, OperatorAttacks.life(stage, host), false);
+        boolean taken = OperatorAttacks.told(stage, agent, host, OperatorAttacks.incarnation(stage, host), false);
         stage.must(taken, "I7", "the confirmation of h" + host + " is refused");
         DefaultCell.mustBeProven(stage, host, 8_000);
     }

@@ -108,7 +108,10 @@ final class ShutdownAttacks {
         return stage.verdict();
     }
 
-    /** Its next agent finds the latch: the old life is over for everybody, and a new one joins in the same boot. */
+    /**
+     * Its next agent finds the lease expiry: the old incarnation is over for everybody, and a new one joins in the same
+     * boot.
+     */
     private static String goesOn() {
         Stage stage = stage(3);
         stage.h(3).goDown();

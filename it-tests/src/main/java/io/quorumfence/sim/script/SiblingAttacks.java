@@ -7,7 +7,7 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Claim;
-import io.quorumfence.model.Rung;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.ShellAnswer;
 import io.quorumfence.model.command.LocalCommand;
@@ -67,7 +67,7 @@ final class SiblingAttacks {
         stage.run(4_000);
         boolean byShell = stage.claimOn(3)
                 .flatMap(Claim::proof)
-                .filter(proof -> proof.rung() == Rung.SIBLING_SSH)
+                .filter(proof -> proof.rung() == FencingMethod.SIBLING_SSH)
                 .isPresent();
         stage.must(byShell, "I7", "h2's way to h3 is open, and no shell proved h3's end");
         return stage.verdict();
@@ -268,7 +268,7 @@ final class SiblingAttacks {
         return stage.verdict();
     }
 
-    /** It is at a life that has ended, and no reason to keep a claim of one's own on a host that is seen. */
+    /** It is at an incarnation that has ended, and no reason to keep a claim of one's own on a host that is seen. */
     private static String over() {
         Stage stage = stage(3, STOP_VMS, 42);
         stage.cell.ssh.loginNs.put(stage.h(2).id, 30_000 * SimCell.MILLI);

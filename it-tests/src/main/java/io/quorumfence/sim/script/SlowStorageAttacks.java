@@ -2,10 +2,10 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
-import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.Profile;
-import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.coordinator.cell.core.StartQuestion;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
@@ -186,9 +186,9 @@ final class SlowStorageAttacks {
         DefaultCell.start(stage, 1, Stage.VM);
         stage.hangStorages(1, 1);
         stage.run(Hook.LONGEST.toMillis() - 5_000);
-        stage.must(AgentFacts.hookExtraNs(stage.cell.agent(stage.h(1).id)) > 0, "SCRIPT", "the start does not wait");
+        stage.must(CoreView.of(stage.cell.agent(stage.h(1).id)).hookExtraNs() > 0, "SCRIPT", "the start does not wait");
         stage.run(5_100);
-        stage.must(AgentFacts.hookExtraNs(stage.cell.agent(stage.h(1).id)) == 0, "I7", "the wait has no bound");
+        stage.must(CoreView.of(stage.cell.agent(stage.h(1).id)).hookExtraNs() == 0, "I7", "the wait has no bound");
         return stage.verdict();
     }
 }

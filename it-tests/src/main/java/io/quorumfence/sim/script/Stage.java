@@ -1,7 +1,7 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.Hook;
@@ -57,7 +57,6 @@ public final class Stage {
     Stage(List<CellConfig> configs, long seed, boolean standIns, int spareStorages) {
         cell = new SimCell(configs, seed + ROLL.get(), PRINTS.get(), spareStorages);
         cell.standIns = standIns;
-        cell.copying = true;
         cell.tickNs = 25 * SimCell.MILLI;
         cell.ssh.lost = 0;
         cell.failedStarts = 0;
@@ -211,7 +210,7 @@ public final class Stage {
 
     boolean isSuspectedBy(int suspect, int by) {
         AgentState state = h(by).agent.state();
-        return state != null && AgentFacts.isSuspect(state, h(suspect).id);
+        return state != null && CoreView.of(state).suspects().contains(h(suspect).id);
     }
 
     /** Asks a host's agent from the gates' side; null when no answer came. */

@@ -4,7 +4,7 @@ import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 import static io.quorumfence.sim.world.SimCell.MILLI;
 
-import io.quorumfence.agent.core.Alerts;
+import io.quorumfence.agent.fencing.core.Alerts;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
@@ -168,7 +168,7 @@ final class StandInAttacks {
         return stage.verdict();
     }
 
-    /** h3's brief counts h1, h2 and h3. Then h4 returns, and is the only one that h3 reaches. */
+    /** h3's handover counts h1, h2 and h3. Then h4 returns, and is the only one that h3 reaches. */
     private static String gone() {
         Stage stage = new Stage(Schedule.configs(4, 1, 1, Profile.FAST.deadlines(), REBOOT, 4, false), 42, true);
         stage.h(4).adopt(new VmId(new UUID(8, 4)));
@@ -201,7 +201,7 @@ final class StandInAttacks {
         return promise(stage(3).vmOn(3), host -> {});
     }
 
-    /** The stand-in of h2 has a brief from before the downgrade, which knows of no promise. */
+    /** The stand-in of h2 has a handover from before the downgrade, which knows of no promise. */
     private static String older(Consumer<SimHost> afterwards) {
         Stage stage = stage(3).vmOn(3);
         stage.h(2).standIn.nextAgentIsOlder = true;
@@ -210,7 +210,7 @@ final class StandInAttacks {
         return promise(stage, afterwards);
     }
 
-    /** Its agent dies within the step that latches, before it has emptied the brief. */
+    /** Its agent dies within the step that latches, before it has emptied the handover. */
     private static String latched() {
         for (int commands = 1; commands <= 2; commands++) {
             Stage stage =
@@ -319,7 +319,7 @@ final class StandInAttacks {
                         "operator",
                         "no power",
                         stage.h(3).id,
-                        OperatorAttacks.life(stage, 3),
+                        OperatorAttacks.incarnation(stage, 3),
                         false));
         stage.must(reply instanceof ReplyCommand.ReplyConfirmed, "I7", "the confirmation is answered " + reply);
         stage.must(stage.await(10_000, () -> stage.isProven(3)), "I7", "h3 is confirmed dead, and not proven");

@@ -2,7 +2,7 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.sim.script.InstalledCell.attack;
 
-import io.quorumfence.agent.core.StatusReport;
+import io.quorumfence.agent.fencing.core.StatusReport;
 import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
@@ -135,7 +135,7 @@ final class StandInVoteAttacks {
         cell.run(10_000);
         cell.h(2).agent.stop();
         cell.run(15_000);
-        StoppedAgentAttacks.mustAlert(cell, 3, "stay down until you run `qf host confirm-dead`");
+        StoppedAgentAttacks.mustAlert(cell, 3, "stay down until you confirm with `qf host confirm-dead`");
         cell.stage.powerOff(1);
         cell.mustKeepVms(40_000, 2, 3);
         cell.h(2).agent.start();

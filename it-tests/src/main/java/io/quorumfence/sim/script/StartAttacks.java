@@ -235,7 +235,7 @@ final class StartAttacks {
         return unproven(stage);
     }
 
-    /** No time rung there: the shell is the only one. */
+    /** No time method there: the shell is the only one. */
     private static Stage noTime() {
         List<CellConfig> plain = Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), SelfFenceAction.LOG_ONLY, 3, true);
         return Stage.enforcing(plain);

@@ -3,7 +3,7 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.sim.script.DefaultCell.vmOf;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmPolicy;

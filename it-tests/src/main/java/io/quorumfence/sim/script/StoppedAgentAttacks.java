@@ -2,7 +2,7 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.sim.script.InstalledCell.attack;
 
-import io.quorumfence.agent.core.Alerts;
+import io.quorumfence.agent.fencing.core.Alerts;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.sim.world.SimHost;
 import java.util.List;
@@ -66,7 +66,7 @@ final class StoppedAgentAttacks {
         cell.stage.must(cell.stage.await(30_000, () -> cell.stage.isProven(1)), "I7", "h1 is not fenced");
     }
 
-    /** The brief of h1 counts h1 and h2. */
+    /** The handover of h1 counts h1 and h2. */
     private static void shrinkAndGrow(InstalledCell cell) {
         cell.shutDown(3);
         cell.shutDown(4);

@@ -278,7 +278,7 @@ final class StorageAttacks {
         stage.run(500);
     }
 
-    /** Restored, its lane ends for good with the first answer, and shows nothing of what the kernel sends then. */
+    /** Restored, its worker ends for good with the first answer, and shows nothing of what the kernel sends then. */
     private static String killed(boolean restored) {
         Stage stage = stage(3, false, false);
         SimStorage storage = stage.cell.storages().get(0);

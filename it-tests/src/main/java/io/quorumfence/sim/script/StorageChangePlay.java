@@ -2,8 +2,8 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.Alerts;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.Alerts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;

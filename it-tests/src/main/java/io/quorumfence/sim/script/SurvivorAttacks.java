@@ -152,13 +152,13 @@ final class SurvivorAttacks {
         Stage stage = afterFailuresOf(9, 2, 3, 4, 5, 6, 7, 8, 9);
         stage.must(!stage.await(170_000, () -> stage.isProven(1)), "PROOF", "time proves h1 without its epoch");
         for (int agent = 2; agent <= 9; agent++) {
-            OperatorAttacks.told(stage, agent, 1, OperatorAttacks.life(stage, 1), false);
+            OperatorAttacks.told(stage, agent, 1, OperatorAttacks.incarnation(stage, 1), false);
         }
         stage.must(stage.await(45_000, () -> stage.isProven(1)), "I7", "the confirmation does not prove h1");
         return stage.verdict();
     }
 
-    /** Its next life acknowledges like any other, so from then on nobody counts on its silence. */
+    /** Its next incarnation acknowledges like any other, so from then on nobody counts on its silence. */
     private static String back() {
         Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(3);
         stage.h(2).adopt(OTHER);
@@ -296,10 +296,10 @@ final class SurvivorAttacks {
     private static String onceAlive() {
         List<CellConfig> plain = Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 3, true);
         FenceLadder.Span short3 = new FenceLadder.Span(Duration.ZERO, Duration.ofSeconds(3));
-        Map<HostId, FenceLadder.Rungs> rungs = plain.get(0).hosts().stream()
+        Map<HostId, FenceLadder.Methods> methods = plain.get(0).hosts().stream()
                 .collect(Collectors.toMap(
-                        host -> host, host -> new FenceLadder.Rungs(false, short3, FenceLadder.Span.ALWAYS)));
-        FenceLadder ladder = new FenceLadder(rungs, Duration.ofSeconds(1), Duration.ofSeconds(6));
+                        host -> host, host -> new FenceLadder.Methods(false, short3, FenceLadder.Span.ALWAYS)));
+        FenceLadder ladder = new FenceLadder(methods, Duration.ofSeconds(1), Duration.ofSeconds(6));
         Stage stage = new Stage(plain.stream().map(one -> one.climbing(ladder)).toList(), 42).vmOn(3);
         stage.h(3).vms.stuckOnKill = true;
         stage.h(3).watchdogBroken = true; // or it would reset the host before SSH has a verdict

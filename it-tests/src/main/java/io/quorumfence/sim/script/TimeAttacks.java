@@ -159,14 +159,14 @@ final class TimeAttacks {
                 c.stormWindow());
     }
 
-    /** I8: a life that nobody has seen has promised nothing, whatever the one before it had. */
+    /** I8: an incarnation that nobody has seen has promised nothing, whatever the one before it had. */
     private static String terms() {
         Stage stage = Stage.of(3, 1, REBOOT).vmOn(3);
         stage.powerOff(3);
-        Incarnation life = joinsUnseen(stage);
+        Incarnation incarnation = joinsUnseen(stage);
         stage.run(30_000);
         boolean proven = stage.record().claims().stream()
-                .anyMatch(claim -> claim.isProven() && claim.incarnation().equals(life));
+                .anyMatch(claim -> claim.isProven() && claim.incarnation().equals(incarnation));
         stage.must(!proven, "I8", "h3 is proven by time on the terms of another life");
         return stage.verdict();
     }
@@ -181,9 +181,9 @@ final class TimeAttacks {
             throw new IllegalStateException("h3 did not join");
         }
         stage.hangStorages(3, 1);
-        Incarnation life = Objects.requireNonNull(host.tmpfs.life);
+        Incarnation incarnation = Objects.requireNonNull(host.tmpfs.incarnation);
         PermitAttacks.granted(stage, ANOTHER, 1, 2);
-        return life;
+        return incarnation;
     }
 
     /** It had no VM yet when it wrote there last. */
@@ -272,7 +272,7 @@ final class TimeAttacks {
         stage.await(12_000, () -> stage.workOn(3, 1).equals("CLIMBING"));
         stage.hangStorages(2, -1);
         stage.await(6_000, () -> stage.h(2).tmpfs.joined);
-        stage.hangStorages(2, 1); // no beat of its new life is seen
+        stage.hangStorages(2, 1); // no beat of its new incarnation is seen
         stage.run(16_000);
         return stage.verdict();
     }

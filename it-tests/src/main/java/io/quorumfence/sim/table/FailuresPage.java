@@ -12,18 +12,16 @@ final class FailuresPage {
 
     static String filled(String page, FaultTable table) {
         Section singles = new Section(table, row -> !row.isPair() && !row.hasCommand());
-        Section resetting = new Section(table, row -> row.isPair() && row.resetsForHangs());
         Section commands = new Section(table, row -> row.isPair() && row.hasCommand());
         page = filled(page, "counts", defaultPairs(table).counts());
         page = filled(page, "faults", singles.all("Fault"));
         page = filled(page, "pairs", defaultPairs(table).harmful("Faults"));
-        page = filled(page, "reset", resetting.counts());
         return filled(page, "commands", commands.counts());
     }
 
-    /** The pairs of faults on the default settings. */
+    /** The pairs of faults without a command. */
     static Section defaultPairs(FaultTable table) {
-        return new Section(table, row -> row.isPair() && !row.hasCommand() && !row.resetsForHangs());
+        return new Section(table, row -> row.isPair() && !row.hasCommand());
     }
 
     private static String filled(String page, String name, String text) {

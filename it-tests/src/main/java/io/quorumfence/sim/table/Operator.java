@@ -1,6 +1,6 @@
 package io.quorumfence.sim.table;
 
-import io.quorumfence.coordinator.core.recovery.intent.Request;
+import io.quorumfence.coordinator.recovery.core.intent.TrackedIntent;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmIntent;
@@ -83,7 +83,7 @@ final class Operator {
     }
 
     private void request(SimPlanner coordinator, VmId vm, boolean starts, Optional<HostId> to) {
-        Request request = coordinator.ask(
+        TrackedIntent request = coordinator.ask(
                 vm, new VmIntent.Wish(starts ? VmIntent.Goal.START : VmIntent.Goal.MOVE, to.orElse(null), null, false));
         site.waitFor(() -> request.outcome().isPresent() || !site.runs(coordinator), () -> {});
     }

@@ -13,16 +13,14 @@ import java.util.stream.Stream;
  * One fault or command, or one pair in either order.
  *
  * @param onOtherHost whether the second fault strikes another host than the first
- * @param resetsForHangs whether the cell has {@code selfFence.hangingDisks: reset}
  */
-record Row(List<TableFault> faults, boolean onOtherHost, boolean resetsForHangs) {
+record Row(List<TableFault> faults, boolean onOtherHost) {
     /** Before the first fault is noticed, while its host is being fenced, and after the failover. */
     private static final List<Integer> GAPS = List.of(2, 15, 40);
 
-    /** The setting matters only where disks hang for longer than {@code lostAfter}. */
     static List<Row> all() {
         List<Row> rows = new ArrayList<>();
-        Stream.of(TableFault.values()).forEach(fault -> rows.add(new Row(List.of(fault), false, false)));
+        Stream.of(TableFault.values()).forEach(fault -> rows.add(new Row(List.of(fault), false)));
         List<TableFault> paired = Stream.of(TableFault.values())
                 .filter(fault -> fault.kind == TableFault.Kind.HOST || fault.kind == TableFault.Kind.CELL)
                 .toList();
@@ -32,20 +30,15 @@ record Row(List<TableFault> faults, boolean onOtherHost, boolean resetsForHangs)
         Stream.of(TableFault.values())
                 .filter(command -> command.kind == TableFault.Kind.COMMAND)
                 .forEach(command -> TableFault.BESIDE_COMMANDS.forEach(fault -> addPair(rows, command, fault)));
-        return Stream.concat(
-                        rows.stream(),
-                        rows.stream()
-                                .filter(Row::pullsStorageCable)
-                                .map(row -> new Row(row.faults, row.onOtherHost, true)))
-                .toList();
+        return rows;
     }
 
     private static void addPair(List<Row> rows, TableFault one, TableFault other) {
         if (one != other) {
-            rows.add(new Row(List.of(one, other), false, false));
+            rows.add(new Row(List.of(one, other), false));
         }
         if (one.hasHost() && other.hasHost()) {
-            rows.add(new Row(List.of(one, other), true, false));
+            rows.add(new Row(List.of(one, other), true));
         }
     }
 
@@ -60,18 +53,13 @@ record Row(List<TableFault> faults, boolean onOtherHost, boolean resetsForHangs)
                 .toList();
     }
 
-    boolean pullsStorageCable() {
-        return faults.contains(TableFault.STORAGE_CABLE);
-    }
-
     boolean isPair() {
         return faults.size() == 2;
     }
 
     String name() {
         return faults.stream().map(TableFault::word).collect(Collectors.joining("+"))
-                + (onOtherHost ? "/two-hosts" : "")
-                + (resetsForHangs ? "/reset" : "");
+                + (onOtherHost ? "/two-hosts" : "");
     }
 
     /** For the manual. */
@@ -80,14 +68,12 @@ record Row(List<TableFault> faults, boolean onOtherHost, boolean resetsForHangs)
         boolean areOnHosts = isPair() && faults.stream().allMatch(TableFault::hasHost);
         return Character.toUpperCase(text.charAt(0))
                 + text.substring(1)
-                + (!areOnHosts ? "" : onOtherHost ? ", on two hosts" : ", on one host")
-                + (resetsForHangs && !isPair() ? ", with `hangingDisks: reset`" : "");
+                + (!areOnHosts ? "" : onOtherHost ? ", on two hosts" : ", on one host");
     }
 
     /** The row of each of its faults alone. */
     Stream<Row> singles() {
-        return faults.stream()
-                .map(fault -> new Row(List.of(fault), false, resetsForHangs && fault == TableFault.STORAGE_CABLE));
+        return faults.stream().map(fault -> new Row(List.of(fault), false));
     }
 
     /**
@@ -101,7 +87,7 @@ record Row(List<TableFault> faults, boolean onOtherHost, boolean resetsForHangs)
         for (List<TableFault> order :
                 isPair() ? Stream.of(faults, reversed).distinct().toList() : List.of(faults)) {
             for (int gap : isPair() ? GAPS : List.of(0)) {
-                Site site = new Site(layout, resetsForHangs, fresh -> prepare(fresh, order), timeline.isPresent());
+                Site site = new Site(layout, fresh -> prepare(fresh, order), timeline.isPresent());
                 play(site, order, gap);
                 site.run(extraSeconds);
                 harms.addAll(site.vms.harms());

@@ -53,7 +53,7 @@ final class Site {
     private int waits;
 
     /** @param preparation runs once the VMs do, 8 s before the first fault */
-    Site(Layout layout, boolean resetsForHangs, Consumer<Site> preparation, boolean tracing) {
+    Site(Layout layout, Consumer<Site> preparation, boolean tracing) {
         cell = new SimCell(GuideSettings.configs(layout.hosts(), false, layout.hasBmcs()), 42, tracing);
         stalls = new int[cell.size()];
         unplugged = new int[cell.size()][2];
@@ -76,7 +76,6 @@ final class Site {
         settling = new Settling(cell, vms);
         operator = new Operator(this);
         preparation.accept(this);
-        cell.disks.resetsHosts = resetsForHangs;
         cell.disks.turnOn(Optional.of(GuideSettings.LOST_AFTER));
         look();
         run(8);

@@ -1,14 +1,15 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.StatusReport;
-import io.quorumfence.agent.core.base.AgentContext;
-import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.fencing.Fencing;
-import io.quorumfence.agent.core.lease.Lease;
-import io.quorumfence.agent.core.permit.Permits;
-import io.quorumfence.agent.core.witness.Witness;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
+import io.quorumfence.agent.fencing.core.StatusReport;
+import io.quorumfence.agent.fencing.core.base.AgentContext;
+import io.quorumfence.agent.fencing.core.base.Timing;
+import io.quorumfence.agent.fencing.core.detection.FailureDetector;
+import io.quorumfence.agent.fencing.core.fencing.Fencing;
+import io.quorumfence.agent.fencing.core.lease.Lease;
+import io.quorumfence.agent.fencing.core.permit.Permits;
+import io.quorumfence.agent.fencing.core.witness.Witness;
 import io.quorumfence.model.HostId;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.Map;
@@ -26,7 +27,7 @@ public final class AgentInsight {
     /** Start of the newest round that renewed by storage, on the host's own clock; empty in a new incarnation. */
     public static OptionalLong storageRenewedNs(AgentState state) {
         long renewedNs = lease(state).status().storageNs();
-        return AgentFacts.isJoined(state) && renewedNs != Timing.NEVER
+        return CoreView.of(state).own().isJoined() && renewedNs != Timing.NEVER
                 ? OptionalLong.of(renewedNs)
                 : OptionalLong.empty();
     }
@@ -50,7 +51,9 @@ public final class AgentInsight {
                         > Fields.get(state, "context", AgentContext.class)
                                 .timing()
                                 .selfNs()
-                && AgentFacts.suspects(state) == 0
+                && Fields.get(state, "detector", FailureDetector.class)
+                        .suspects()
+                        .isEmpty()
                 && fencing.isIdle()
                 && !fencing.isPowerFencing()
                 && !Fields.get(state, "permits", Permits.class).isGateWaiting()

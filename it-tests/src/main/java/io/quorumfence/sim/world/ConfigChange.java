@@ -72,7 +72,7 @@ public enum ConfigChange {
     public static CellConfig freezing(CellConfig config) {
         Reaction was = config.reaction();
         return with(config, config.deadlines(), SelfFenceAction.STOP_VMS)
-                .reacting(new Reaction(was.on(), was.shadow(), was.cooldown(), was.standIn(), true));
+                .reacting(new Reaction(was.on(), was.shadow(), was.cooldown(), was.standIn(), true, Optional.empty()));
     }
 
     /** The same host with other storages. */

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.agent.diskwatch.core.RunningVm;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
@@ -133,6 +133,11 @@ final class DiskStopWatch {
                         .isPresent();
     }
 
+    boolean hasJustLackedDisk(SimHost host) {
+        return cell.oracle.fates.lastHosts().keySet().stream()
+                .anyMatch(vm -> cell.time.nowNs() - of(host, vm).badNs <= OWN_LAG_NS + PEER_LAG_NS);
+    }
+
     /** The disk watch asks for a stop. */
     void asked(SimHost host, VmId vm) {
         if (isWorseOff(host, vm) || needsNewProcess(host, vm)) {
@@ -162,16 +167,16 @@ final class DiskStopWatch {
         }
         boolean wasLatched = host.isLatched();
         request.run();
-        // An agent that pauses within this step stores its latch when it goes on.
+        // An agent that pauses within this step stores its lease expiry when it goes on.
         boolean isPaused = host.agent.isUp() && !host.agent.isResponsive();
         if (!wasLatched && (host.isLatched() || isPaused)) {
-            resetLives.add(host.tmpfs.life);
+            resetLives.add(host.tmpfs.incarnation);
         }
     }
 
     /** Whether the host has latched for a reset because none of its VMs has worked for {@code lostAfter}. */
     boolean isBeingReset(SimHost host) {
-        return host.isLatched() && resetLives.contains(host.tmpfs.life);
+        return host.isLatched() && resetLives.contains(host.tmpfs.incarnation);
     }
 
     void stopping(SimHost host, List<VmId> vms) {

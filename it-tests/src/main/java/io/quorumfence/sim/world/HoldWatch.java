@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentState;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.record.CellRecord;
@@ -37,7 +37,7 @@ final class HoldWatch {
             Claim claim = record.claim(token).orElseThrow();
             SimHost host = cell.host(claim.suspect());
             AgentState state = host.agent.state();
-            if (state != null && claim.incarnation().equals(host.tmpfs.life)) {
+            if (state != null && claim.incarnation().equals(host.tmpfs.incarnation)) {
                 OptionalLong renewed = AgentInsight.storageRenewedNs(state);
                 if (renewed.isPresent() && host.clock.trueAt(renewed.getAsLong()) > sinceNs) {
                     cell.oracle.broken(

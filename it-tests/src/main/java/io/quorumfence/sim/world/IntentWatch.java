@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.coordinator.core.recovery.intent.Request;
+import io.quorumfence.coordinator.recovery.core.intent.TrackedIntent;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
@@ -34,7 +34,7 @@ public final class IntentWatch {
 
     /** One command, and what operators could see of it. */
     public final class Command {
-        private final Request request;
+        private final TrackedIntent request;
         private final VmId vm;
         private final SimPlanner taker;
         private final long askedNs = cell.time.nowNs();
@@ -48,7 +48,7 @@ public final class IntentWatch {
         private VmIntent.Result result = VmIntent.Result.OPEN;
         private boolean isClosed;
 
-        private Command(SimPlanner taker, Request request) {
+        private Command(SimPlanner taker, TrackedIntent request) {
             this.taker = taker;
             this.request = request;
             vm = request.intent().vm();
@@ -151,10 +151,10 @@ public final class IntentWatch {
 
     private void follow(Command one) {
         long nowNs = cell.time.nowNs();
-        Request request = one.request;
+        TrackedIntent request = one.request;
         one.answeredNs =
                 Math.min(one.answeredNs, request.isAccepted() || nowNs - one.askedNs > CALL_NS ? nowNs : NEVER);
-        List<Request> known = living.stream()
+        List<TrackedIntent> known = living.stream()
                 .flatMap(it -> it.find(request.intent().id()).stream())
                 .toList();
         if (one.goal().stops()
@@ -173,11 +173,13 @@ public final class IntentWatch {
                 .filter(result -> request.isDraft() || !ApiRefusal.NO_AGENTS.is(result.code()))
                 .forEach(result -> shown(one, result));
         List<Optional<VmIntent.Result>> answers =
-                known.stream().map(Request::outcome).distinct().toList();
+                known.stream().map(TrackedIntent::outcome).distinct().toList();
         // A coordinator without agents can only wait for the deadline, and learns nothing from the others.
         boolean areInformed = living.stream().allMatch(it -> it.planner().isCurrent());
+        // A start may wait for the VMs that it starts after.
+        long allowedMs = request.intent().goal() == VmIntent.Goal.START ? Long.MAX_VALUE : DEADLINE_MAX_MS;
         long deadlineNs = Math.min(one.answeredNs, nowNs)
-                + Math.min(request.intent().wish().deadlineMs(), DEADLINE_MAX_MS) * SimCell.MILLI;
+                + Math.min(request.intent().wish().deadlineMs(), allowedMs) * SimCell.MILLI;
         long dueNs = areInformed ? Math.min(one.endedNs, deadlineNs) : deadlineNs;
         if (nowNs - SPREAD_NS > Math.max(dueNs, cell.disturbedNs()) || (request.isDraft() && one.answeredNs != NEVER)) {
             one.isClosed = true;

@@ -5,12 +5,12 @@ import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.Terms;
 import io.quorumfence.model.VmId;
@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * simulated hosts, their configuration and what is on the storages, and asks no agent or coordinator.
  */
 public final class Obstacles {
-    private static final Set<Rung> END_AN_INCARNATION = Set.of(Rung.TIME, Rung.PILL, Rung.OPERATOR);
+    private static final Set<FencingMethod> END_AN_INCARNATION =
+            Set.of(FencingMethod.TIME, FencingMethod.PILL, FencingMethod.OPERATOR);
 
     private final SimCell cell;
     private final CellRecord record;
@@ -50,8 +51,9 @@ public final class Obstacles {
     /** Members without power whose newest incarnation has no proof. */
     public Stream<SimHost> unproven() {
         return members()
-                .filter(host ->
-                        !host.powered && life(host).isPresent() && proof(host).isEmpty());
+                .filter(host -> !host.powered
+                        && incarnation(host).isPresent()
+                        && proof(host).isEmpty());
     }
 
     /** Hosts that a careful caller would choose for a VM now. */
@@ -63,11 +65,11 @@ public final class Obstacles {
 
     /** Whether the host holds a lease and no claim stands on it. */
     public boolean isWell(SimHost host) {
-        Incarnation life = host.tmpfs.life;
-        return life != null
+        Incarnation incarnation = host.tmpfs.incarnation;
+        return incarnation != null
                 && host.holdsLease()
                 && host.agent.isResponsive()
-                && record.standingClaimOn(host.id, life).isEmpty()
+                && record.standingClaimOn(host.id, incarnation).isEmpty()
                 && !record.isBarred(host.id);
     }
 
@@ -82,7 +84,7 @@ public final class Obstacles {
                 && host.keeper.isBounded()
                 && host.vms.all().stream().anyMatch(vm -> !host.spares(vm));
         return beats(host)
-                .filter(beat -> beat.incarnation().equals(host.tmpfs.life))
+                .filter(beat -> beat.incarnation().equals(host.tmpfs.incarnation))
                 .max(Comparator.comparingLong(Beat::sequence))
                 .filter(beat ->
                         !beat.vms().complete() || (mustEnd && !beat.terms().isEndEnforced()))
@@ -162,7 +164,7 @@ public final class Obstacles {
                                             && !holder.vms.isActive(vm)
                                             && (cell.calls.isRedeemedLate(permit.id())
                                                     || !permit.destinationIncarnation()
-                                                            .equals(holder.tmpfs.life))));
+                                                            .equals(holder.tmpfs.incarnation))));
                 });
     }
 
@@ -269,7 +271,9 @@ public final class Obstacles {
     /** A host that joined and died before its first beat has told nobody to read of that incarnation. */
     private boolean seesOff(SimHost judge, SimHost dead) {
         CellRecord known = judge.tmpfs.applied;
-        return known != null && known.isJoined(dead.id, life(dead).orElseThrow()) && cell.power.reportsOff(judge, dead);
+        return known != null
+                && known.isJoined(dead.id, incarnation(dead).orElseThrow())
+                && cell.power.reportsOff(judge, dead);
     }
 
     /** Why a host without power is not proven. */
@@ -294,7 +298,8 @@ public final class Obstacles {
                 .count();
         List<SimHost> voting = withStandIns(judges);
         Optional<Limit> always = ofCell().or(() -> when(2L * voting.size() < up + 1, Limit.TOO_FEW_HOSTS));
-        if (always.isPresent() || cell.oracle.operators.isConfirmed(life(dead).orElseThrow())) {
+        if (always.isPresent()
+                || cell.oracle.operators.isConfirmed(incarnation(dead).orElseThrow())) {
             return always;
         }
         long voters = members()
@@ -333,12 +338,14 @@ public final class Obstacles {
         return applies ? Optional.of(limit) : Optional.empty();
     }
 
-    private Optional<Incarnation> life(SimHost host) {
+    private Optional<Incarnation> incarnation(SimHost host) {
         return record.host(host.id).map(HostEntry::incarnation);
     }
 
     private Optional<Claim> proof(SimHost host) {
-        return life(host).flatMap(life -> record.standingClaimOn(host.id, life)).filter(Claim::isProven);
+        return incarnation(host)
+                .flatMap(incarnation -> record.standingClaimOn(host.id, incarnation))
+                .filter(Claim::isProven);
     }
 
     private boolean isCounted(SimHost host) {
@@ -364,7 +371,7 @@ public final class Obstacles {
     }
 
     private boolean mayHave(SimHost host, VmId vm) {
-        return beats(host).noneMatch(beat -> life(host).equals(Optional.of(beat.incarnation())))
+        return beats(host).noneMatch(beat -> incarnation(host).equals(Optional.of(beat.incarnation())))
                 || beats(host)
                         .anyMatch(beat -> beat.vms().names(vm) || !beat.vms().complete())
                 || record.openPermits(vm).stream()
@@ -373,22 +380,23 @@ public final class Obstacles {
 
     /** Whether a storage majority shows a promised end, and nothing newer anywhere takes it back. */
     private boolean hasPromisedEnd(SimHost dead) {
-        Incarnation life = life(dead).orElseThrow();
-        List<Beat> beats =
-                beats(dead).filter(beat -> beat.incarnation().equals(life)).toList();
+        Incarnation incarnation = incarnation(dead).orElseThrow();
+        List<Beat> beats = beats(dead)
+                .filter(beat -> beat.incarnation().equals(incarnation))
+                .toList();
         List<Beat> promising =
                 beats.stream().filter(beat -> promises(dead, beat.terms())).toList();
         long newest = promising.stream().mapToLong(Beat::sequence).max().orElse(0);
         Sightings heard = cell.oracle.sightings;
-        boolean promisedBeforeLatch = cell.quorumStorages().stream()
+        boolean promisedBeforeLeaseExpiry = cell.quorumStorages().stream()
                 .flatMap(storage -> storage.lastJoined(dead.id).stream())
-                .filter(beat -> beat.incarnation().equals(life))
+                .filter(beat -> beat.incarnation().equals(incarnation))
                 .max(Comparator.comparingLong(Beat::sequence))
                 .map(beat -> promises(dead, beat.terms())
                         && !takesBack(dead, heard.lastJoinedWord(dead.index), beat.sequence()))
                 .orElse(true);
         return 2 * promising.size() > cell.quorumStorages().size()
-                && promisedBeforeLatch
+                && promisedBeforeLeaseExpiry
                 && beats.stream().noneMatch(beat -> beat.sequence() > newest)
                 && !takesBack(dead, heard.lastWord(dead.index), newest);
     }
@@ -396,7 +404,7 @@ public final class Obstacles {
     /** Whether the request withdraws what the beat with that sequence number promised. */
     private boolean takesBack(SimHost dead, @Nullable AckRequest request, long sequence) {
         return request != null
-                && life(dead).equals(Optional.of(request.incarnation()))
+                && incarnation(dead).equals(Optional.of(request.incarnation()))
                 && request.sequence() >= sequence
                 && !promises(dead, request.terms());
     }
@@ -459,11 +467,12 @@ public final class Obstacles {
     /** The default limit does not hold up the proof of a host that fences itself. */
     private boolean isStormLimitReached(SimHost dead) {
         long fenced = record.claims().stream()
-                .filter(claim -> !claim.binds(dead.id, life(dead).orElseThrow()) || !claim.isOpen())
+                .filter(claim -> !claim.binds(dead.id, incarnation(dead).orElseThrow()) || !claim.isOpen())
                 .filter(claim -> claim.isOpen()
                         || claim.stage() == ClaimStage.ABANDONED
                         || claim.proof()
-                                .filter(proof -> proof.rung() != Rung.REBORN && proof.rung() != Rung.HOST_SAYS)
+                                .filter(proof ->
+                                        proof.rung() != FencingMethod.REBORN && proof.rung() != FencingMethod.HOST_SAYS)
                                 .isPresent())
                 .count();
         return fenced >= cell.stormLimit(dead) && (dead.config.stormLimit() > 0 || !hasPromisedEnd(dead));

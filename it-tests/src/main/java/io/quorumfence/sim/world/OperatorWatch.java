@@ -55,16 +55,16 @@ public final class OperatorWatch {
         return overridden.contains(claim.incarnation());
     }
 
-    void confirms(Incarnation life) {
-        confirmed.add(life);
+    void confirms(Incarnation incarnation) {
+        confirmed.add(incarnation);
     }
 
-    boolean isConfirmed(Incarnation life) {
-        return confirmed.contains(life);
+    boolean isConfirmed(Incarnation incarnation) {
+        return confirmed.contains(incarnation);
     }
 
     boolean isMistaken(SimHost host) {
-        return mistaken.contains(host.tmpfs.life);
+        return mistaken.contains(host.tmpfs.incarnation);
     }
 
     /** Whether the host waits for its release, and has a reason: it has latched in this boot, or was claimed. */
@@ -82,8 +82,8 @@ public final class OperatorWatch {
         longestHoldNs = Math.max(longestHoldNs, forNs);
     }
 
-    void errs(Incarnation life) {
-        mistaken.add(life);
+    void errs(Incarnation incarnation) {
+        mistaken.add(incarnation);
     }
 
     /**
@@ -103,7 +103,7 @@ public final class OperatorWatch {
         return true;
     }
 
-    /** A new life is in the record: was the one before it fenced? */
+    /** A new incarnation is in the record: was the one before it fenced? */
     void joined(SimHost host, HostEntry former, CellRecord now) {
         boolean fenced = now.claims().stream()
                 .anyMatch(

@@ -6,11 +6,11 @@ import io.quorumfence.model.Beat;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
@@ -35,7 +35,7 @@ public final class Oracle {
 
     private final SimCell cell;
     private final RecordWatch records;
-    private final Map<Place, Long> lifeOf = new HashMap<>();
+    private final Map<Place, Long> incarnationOf = new HashMap<>();
     private final Map<Place, Long> lostNs = new HashMap<>();
     private final Map<VmId, Long> outageNs = new HashMap<>();
     private final Map<Suspicion, Long> suspectedNs = new HashMap<>();
@@ -69,7 +69,7 @@ public final class Oracle {
     public int fences;
     public int falseFences;
 
-    /** Proofs in the record, by rung. */
+    /** Proofs in the record, by fencing method. */
     private final Map<String, Integer> proofs = new TreeMap<>();
 
     Oracle(SimCell cell, int hosts, int storages, long suspectNs) {
@@ -105,8 +105,8 @@ public final class Oracle {
         starts++;
         operators.vmBegan(on, vm);
         outageNs.remove(vm);
-        Incarnation life = on.tmpfs.life;
-        lifeOf.put(new Place(vm, on), life == null ? 0 : life.counter());
+        Incarnation incarnation = on.tmpfs.incarnation;
+        incarnationOf.put(new Place(vm, on), incarnation == null ? 0 : incarnation.counter());
         long flight = on.config.flight().toNanos();
         for (SimHost other : cell.hosts()) {
             if (cell.ceph.disks.separates(other, on, vm)) {
@@ -129,27 +129,27 @@ public final class Oracle {
             begunUnarmed.add(new Place(vm, on));
         }
         if (cell.gated) {
-            permitted(on, vm, life);
+            permitted(on, vm, incarnation);
         }
     }
 
-    private void permitted(SimHost on, VmId vm, @Nullable Incarnation life) {
+    private void permitted(SimHost on, VmId vm, @Nullable Incarnation incarnation) {
         CellRecord record = records.latest();
         boolean permit = record != null
                 && record.permits().stream()
                         .anyMatch(p -> p.stage() == PermitStage.REDEEMED
                                 && p.vm().equals(vm)
                                 && p.destination().equals(on.id)
-                                && p.destinationIncarnation().equals(life));
+                                && p.destinationIncarnation().equals(incarnation));
         if (!permit) {
             broken("I2", vm + " starts on " + on.id + " without a redeemed permit in force");
         }
         boolean barred = record != null
-                && life != null
+                && incarnation != null
                 && record.claims().stream()
                         .anyMatch(claim -> claim.isOpen()
                                 && claim.suspect().equals(on.id)
-                                && claim.incarnation().counter() < life.counter());
+                                && claim.incarnation().counter() < incarnation.counter());
         if (barred) {
             broken("BARRIER", vm + " starts on " + on.id + " while a claim on an earlier life is open");
         }
@@ -192,9 +192,9 @@ public final class Oracle {
         armsLater.remove(host);
     }
 
-    /** Which life of its host a running VM belongs to. */
-    long lifeOf(SimHost host, VmId vm) {
-        return lifeOf.getOrDefault(new Place(vm, host), 0L);
+    /** Which incarnation of its host a running VM belongs to. */
+    long incarnationOf(SimHost host, VmId vm) {
+        return incarnationOf.getOrDefault(new Place(vm, host), 0L);
     }
 
     /** Whether writes of VMs that lost their power there may still land. */
@@ -224,8 +224,8 @@ public final class Oracle {
         return proofs;
     }
 
-    void proven(Rung rung) {
-        proofs.merge(rung.code(), 1, Integer::sum);
+    void proven(FencingMethod method) {
+        proofs.merge(method.code(), 1, Integer::sum);
     }
 
     // --- who is seen, and who is fenced all the same
@@ -233,7 +233,7 @@ public final class Oracle {
     void beatLanded(SimHost from, SimStorage storage, Beat beat, long sentNs) {
         if (beat.phase() == HostPhase.JOINED
                 && from.powered
-                && beat.incarnation().equals(from.tmpfs.life)) {
+                && beat.incarnation().equals(from.tmpfs.incarnation)) {
             sightings.landed(from.index, storage.index, sentNs, cell.time.nowNs(), beat.terms());
         }
     }
@@ -242,7 +242,7 @@ public final class Oracle {
         sightings.arrived(from.index, request);
         if (request.phase() == HostPhase.JOINED
                 && from.powered
-                && request.incarnation().equals(from.tmpfs.life)) {
+                && request.incarnation().equals(from.tmpfs.incarnation)) {
             boolean byWitness = isWitness(by) && Sightings.echoes(by, request) && !mayIgnore(by, from, request);
             if (byWitness && !request.standIn()) {
                 agentHeardNs.put(new Suspicion(by.index, from.index), sentNs);
@@ -305,8 +305,8 @@ public final class Oracle {
 
     void executeLanded(SimHost claimer, SimStorage storage, MailEntry entry) {
         SimHost suspect = cell.host(entry.suspect());
-        Incarnation life = suspect.tmpfs.life;
-        if (suspect.powered && life != null && entry.binds(life)) {
+        Incarnation incarnation = suspect.tmpfs.incarnation;
+        if (suspect.powered && incarnation != null && entry.binds(incarnation)) {
             judgeFence(claimer, suspect, "execute in its mailbox on " + storage.id);
         }
     }
@@ -335,10 +335,10 @@ public final class Oracle {
 
     void judgeFence(SimHost by, SimHost suspect, String how) {
         long since = suspectedNs.getOrDefault(new Suspicion(by.index, suspect.index), cell.time.nowNs());
-        Incarnation life = suspect.tmpfs.life;
+        Incarnation incarnation = suspect.tmpfs.incarnation;
         long latched = Math.max(suspect.keeper.latched(), suspect.tmpfs.latched);
-        if (life != null && latched >= life.counter()) {
-            return; // it has ended this life itself, and what is under way of it is no sign of life
+        if (incarnation != null && latched >= incarnation.counter()) {
+            return; // it has ended this incarnation itself, and what is under way of it is no sign of life
         }
         if (!sightings.isSeenSince(suspect.index, since, cell.time.nowNs())) {
             return;

@@ -19,7 +19,7 @@ import java.util.Set;
 final class PowerWatch {
     private final SimCell cell;
     private final Oracle oracle;
-    /** When each host's newest life joined, by its own word. */
+    /** When each host's newest incarnation joined, by its own word. */
     private final Map<HostId, Long> joinedNs = new HashMap<>();
 
     /** Claims under which a device took the power of a host that had it. */
@@ -59,11 +59,11 @@ final class PowerWatch {
         if (!by.keeper.isBounded()) {
             oracle.broken("POWER", by.id + " switches " + target.id + " off, and its own keeper has no expiry");
         }
-        Incarnation life = target.tmpfs.life;
+        Incarnation incarnation = target.tmpfs.incarnation;
         boolean later = target.tmpfs.joined
-                && life != null
+                && incarnation != null
                 && claim(command.token())
-                        .filter(claim -> life.isLaterThan(claim.incarnation()))
+                        .filter(claim -> incarnation.isLaterThan(claim.incarnation()))
                         .isPresent();
         long fresh = by.config.deadlines().suspect().toNanos() + 500 * SimCell.MILLI;
         if (later && cell.time.nowNs() - joinedNs.getOrDefault(target.id, cell.time.nowNs()) > fresh) {
@@ -72,13 +72,14 @@ final class PowerWatch {
     }
 
     /**
-     * What the life before left alone, the next one of the same boot has from its first moment; an off that is under
-     * way ends it, as it would have without the join. A boot in between left nothing, and nothing starts before that.
+     * What the incarnation before left alone, the next one of the same boot has from its first moment; an off that is
+     * under way ends it, as it would have without the join. A boot in between left nothing, and nothing starts before
+     * that.
      */
-    private boolean isNew(VmId vm, FenceToken token, Incarnation life) {
+    private boolean isNew(VmId vm, FenceToken token, Incarnation incarnation) {
         CellRecord record = oracle.latest();
         boolean reborn = claim(token)
-                .filter(claim -> life.isRebornFrom(claim.incarnation()))
+                .filter(claim -> incarnation.isRebornFrom(claim.incarnation()))
                 .isPresent();
         return reborn || record == null || record.exemption(vm).isEmpty();
     }
@@ -86,11 +87,11 @@ final class PowerWatch {
     /** A host is switched on only by a host that sent it an off, at most once for that off, and after the proof. */
     void switchesOn(SimHost by, SimHost target, FenceToken token) {
         CellRecord record = oracle.latest();
-        Incarnation life = sentOff.remove(List.of(by.id, token));
-        boolean proven = life != null
+        Incarnation incarnation = sentOff.remove(List.of(by.id, token));
+        boolean proven = incarnation != null
                 && record != null
-                && (!record.isJoined(target.id, life)
-                        || record.standingClaimOn(target.id, life)
+                && (!record.isJoined(target.id, incarnation)
+                        || record.standingClaimOn(target.id, incarnation)
                                 .filter(Claim::isProven)
                                 .isPresent());
         if (!proven || !by.config.ladder().of(target.id).switchOn()) {
@@ -98,7 +99,7 @@ final class PowerWatch {
         }
     }
 
-    /** An off reaches the host, whatever life it has by now. */
+    /** An off reaches the host, whatever incarnation it has by now. */
     void works(SimHost by, SimHost target, FenceToken token) {
         if (!isHeld(token, by)) {
             oracle.broken("POWER", "an off of " + target.id + " by " + by.id + " works after its intent has ended");
@@ -107,11 +108,13 @@ final class PowerWatch {
             return;
         }
         cut.add(token);
-        Incarnation life = target.tmpfs.life;
-        if (life == null
-                || claim(token).filter(claim -> claim.binds(target.id, life)).isPresent()) {
+        Incarnation incarnation = target.tmpfs.incarnation;
+        if (incarnation == null
+                || claim(token)
+                        .filter(claim -> claim.binds(target.id, incarnation))
+                        .isPresent()) {
             oracle.switchedOff(by, target);
-        } else if (target.vms.all().stream().anyMatch(vm -> isNew(vm, token, life))) {
+        } else if (target.vms.all().stream().anyMatch(vm -> isNew(vm, token, incarnation))) {
             oracle.falseFences++;
             oracle.broken("I5", by.id + " switches off a later life of " + target.id + ", which runs VMs");
         }

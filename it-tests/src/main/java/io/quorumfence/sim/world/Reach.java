@@ -24,7 +24,7 @@ final class Reach {
         for (SimStorage storage : cell.quorumStorages()) {
             boolean works = !storage.isOld()
                     && cell.faults.isPathWell(host.index, storage.index)
-                    && host.lanes.get(storage.index).isOpen();
+                    && host.workers.get(storage.index).isOpen();
             working += works ? 1 : 0;
         }
         return 2 * working > host.config.storages().size();
@@ -79,11 +79,11 @@ final class Reach {
 
     /** A stand-in reads no record, so it keeps a promise for any claim whose end its agent has not read. */
     private static boolean mayBar(CellRecord briefed, SimHost host, CellRecord record) {
-        Incarnation life = host.tmpfs.life;
-        return life == null
+        Incarnation incarnation = host.tmpfs.incarnation;
+        return incarnation == null
                 || isClaimed(host, briefed)
                 || record.claims().stream()
-                        .anyMatch(claim -> claim.binds(host.id, life)
+                        .anyMatch(claim -> claim.binds(host.id, incarnation)
                                 && briefed.claim(claim.token()).isEmpty());
     }
 
@@ -119,12 +119,12 @@ final class Reach {
     }
 
     private static boolean isClaimed(SimHost host, CellRecord record) {
-        return host.tmpfs.life != null
-                && record.standingClaimOn(host.id, host.tmpfs.life).isPresent();
+        return host.tmpfs.incarnation != null
+                && record.standingClaimOn(host.id, host.tmpfs.incarnation).isPresent();
     }
 
     private static boolean isJoined(SimHost host, CellRecord record) {
-        return host.tmpfs.life != null && record.isJoined(host.id, host.tmpfs.life);
+        return host.tmpfs.incarnation != null && record.isJoined(host.id, host.tmpfs.incarnation);
     }
 
     /** Whether the hosts that have not ended are a majority of the counted ones. */

@@ -3,13 +3,13 @@ package io.quorumfence.sim.world;
 import io.quorumfence.model.BlocklistProof;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
@@ -127,7 +127,7 @@ final class RecordWatch {
         }
     }
 
-    /** Decision 0120: taken out in order, it may have power, but no life that renews and no VM. */
+    /** Decision 0120: taken out in order, it may have power, but no incarnation that renews and no VM. */
     private boolean hasLeft(SimHost host, CellRecord now) {
         boolean renews = host.holdsLease();
         if (now.retired().contains(host.id)) {
@@ -185,13 +185,15 @@ final class RecordWatch {
 
     private void proven(Claim claim, Proof proof, CellRecord now) {
         SimHost host = cell.host(claim.suspect());
-        if (proof.rung() == Rung.OPERATOR && oracle.operators.isMistake(claim, host)) {
+        if (proof.rung() == FencingMethod.OPERATOR && oracle.operators.isMistake(claim, host)) {
             return;
         }
         if (claim.isOwnWord()) {
             oracle.sightings.left(host.index); // from here on it sees nobody
         }
-        if (proof.rung() != Rung.REBORN && proof.rung() != Rung.HOST_SAYS && !oracle.operators.passesStorm(claim)) {
+        if (proof.rung() != FencingMethod.REBORN
+                && proof.rung() != FencingMethod.HOST_SAYS
+                && !oracle.operators.passesStorm(claim)) {
             storms.fenced(claim, host);
         }
         oracle.proven(proof.rung());
@@ -204,7 +206,8 @@ final class RecordWatch {
                 host.powered && host.bootId.equals(claim.incarnation().bootId());
         Predicate<VmId> counted =
                 vm -> proof.level() == ProofLevel.HOST_GONE || now.exemption(vm).isEmpty();
-        boolean runs = host.vms.all().stream().filter(counted).anyMatch(vm -> oracle.lifeOf(host, vm) <= counter);
+        boolean runs =
+                host.vms.all().stream().filter(counted).anyMatch(vm -> oracle.incarnationOf(host, vm) <= counter);
         if (sameBoot && runs && !host.freezer.isClosed()) {
             oracle.broken(
                     "PROOF",

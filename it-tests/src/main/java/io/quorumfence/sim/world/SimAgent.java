@@ -1,8 +1,9 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentCore;
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.BootFacts;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.BootFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
+import io.quorumfence.agent.fencing.local.WatchdogIdling;
 import io.quorumfence.model.command.Command;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
@@ -11,6 +12,7 @@ import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.step.Step;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -26,7 +28,6 @@ public final class SimAgent {
 
     private final SimHost host;
     private final EndWatch ends;
-    private final AgentCore core = new AgentCore();
     private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
     private @Nullable AgentState state;
     private int process;
@@ -40,6 +41,7 @@ public final class SimAgent {
     private boolean startWaits;
     private int overflows;
     private int ticks;
+    private WatchdogIdling idling = new WatchdogIdling();
     private boolean toldFeeding;
     private long toldLatched;
     /** What happens after so many commands of a step; null for nothing. */
@@ -127,7 +129,7 @@ public final class SimAgent {
             return;
         }
         startWaits = state == null && stuck != 0;
-        if (host.up && state == null && !startWaits) {
+        if (host.up && state == null && !startWaits && !host.tmpfs.isShutDownBySsh) {
             startProcess(0);
         }
     }
@@ -139,6 +141,7 @@ public final class SimAgent {
     }
 
     private void startProcess(long pauseNs) {
+        idling = new WatchdogIdling();
         host.standIn.agentStarts();
         SimTmpfs left = host.tmpfs;
         left.find(host.bootId, host.keeper.counter());
@@ -148,7 +151,7 @@ public final class SimAgent {
                 host.bootId,
                 now,
                 now,
-                Optional.ofNullable(left.life),
+                Optional.ofNullable(left.incarnation),
                 left.joined,
                 Math.max(host.keeper.latched(), left.latched),
                 left.leaseEndNs,
@@ -188,7 +191,7 @@ public final class SimAgent {
         left.released.forEach((vm, saidNs) -> offer(new LocalObservation.VmReleased(vm, saidNs)));
         offer(() -> host.vms.listed(0));
         host.disks.describe();
-        host.lanes.forEach(SimLane::agentStarted);
+        host.workers.forEach(SimWorker::agentStarted);
         host.cell.disturb();
         int mine = process;
         tick(mine);
@@ -206,7 +209,7 @@ public final class SimAgent {
         paused = false;
         armed = null;
         backlog.clear();
-        host.lanes.forEach(SimLane::agentDied);
+        host.workers.forEach(SimWorker::agentDied);
         host.cell.lock.died(host);
         host.vms.hook.agentIsGone();
         host.standIn.wake();
@@ -246,6 +249,9 @@ public final class SimAgent {
     }
 
     private void offerKeeper() {
+        if (isResponsive()) {
+            host.keeper.requestIdle(idling.requests(CoreView.of(Objects.requireNonNull(state))));
+        }
         toldFeeding = host.keeper.isFeeding();
         toldLatched = host.keeper.latched();
         offer(new LocalObservation.KeeperSeen(
@@ -253,7 +259,8 @@ public final class SimAgent {
                 host.keeper.latched(),
                 host.keeper.watchdogNs(),
                 host.keeper.leads(),
-                Optional.of(host.keeper.lateNs())));
+                Optional.of(host.keeper.lateNs()),
+                idling.number(host.keeper.isIdle())));
     }
 
     /** Pauses at once, or after some commands of a step to come. */
@@ -361,8 +368,7 @@ public final class SimAgent {
         }
         long now = host.nowNs();
         host.cell.oracle.operators.reaches(host, observation);
-        Step<AgentState> step = host.cell.step(core, before, observation, now);
-        state = step.next(); // before the tap, which may offer the next observation
+        Step step = host.cell.step(before, observation, now);
         SimTap tap = host.cell.tap;
         if (tap != null) {
             tap.stepped(host, observation, now, step);

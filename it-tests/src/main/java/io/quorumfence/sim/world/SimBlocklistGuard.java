@@ -1,9 +1,10 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.blocklist.core.AgentSight;
-import io.quorumfence.agent.blocklist.core.BlocklistCommand;
-import io.quorumfence.agent.blocklist.core.BlocklistCore;
-import io.quorumfence.agent.blocklist.core.BlocklistInput;
+import io.quorumfence.agent.ceph.core.BlocklistCommand;
+import io.quorumfence.agent.ceph.core.BlocklistCore;
+import io.quorumfence.agent.ceph.core.BlocklistInput;
+import io.quorumfence.agent.ceph.core.FencingSummary;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
@@ -50,7 +51,7 @@ final class SimBlocklistGuard {
     }
 
     private void step(BlocklistInput input) {
-        AgentSight agent = AgentSight.of(Objects.requireNonNull(host.agent.state()));
+        FencingSummary agent = FencingSummary.of(CoreView.of(Objects.requireNonNull(host.agent.state())));
         for (BlocklistCommand command : core.step(input, agent, host.nowNs())) {
             host.agent.run(process, () -> carryOut(command));
         }

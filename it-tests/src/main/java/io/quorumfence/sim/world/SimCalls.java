@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.vm.core.step.HostInput;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.command.PeerCommand;

@@ -1,7 +1,7 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentCore;
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentCore;
+import io.quorumfence.agent.fencing.core.AgentState;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Reaction;
 import io.quorumfence.config.TakeoverTime;
@@ -57,9 +57,6 @@ public final class SimCell {
     public long bootFloorNs = 300 * MILLI;
     /** VMs start by permits only; otherwise a script puts them there. */
     public boolean gated;
-
-    /** Each step on a copy of the state, as the agent's shell does it. */
-    public boolean copying;
 
     /** How often qemu comes to nothing where a hook is asked. */
     public double failedStarts = 0.03;
@@ -131,9 +128,8 @@ public final class SimCell {
         return kind == 0 ? rho : kind == 1 ? -rho : random.nextInt(2 * rho + 1) - rho;
     }
 
-    Step<AgentState> step(AgentCore core, AgentState state, Observation observation, long localNs) {
-        Step<AgentState> step =
-                copying ? core.step(state, observation, localNs) : core.stepInPlace(state, observation, localNs);
+    Step step(AgentState state, Observation observation, long localNs) {
+        Step step = AgentCore.step(state, observation, localNs);
         fingerprint = fingerprint * 31 + localNs * 7 + step.commands().size();
         if (isDigesting) {
             digest = digest * 31 + step.commands().toString().hashCode();
@@ -241,7 +237,7 @@ public final class SimCell {
         return edgy(Math.max(1, longest * 99 / 100));
     }
 
-    /** Some kernels boot faster than what the last life wrote is sure to have landed. */
+    /** Some kernels boot faster than what the last incarnation wrote is sure to have landed. */
     long bootNs() {
         return bootFloorNs + upTo(1_600 * MILLI);
     }

@@ -1,8 +1,8 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.blocklist.core.BlocklistCommand;
-import io.quorumfence.agent.blocklist.core.BlocklistCore;
-import io.quorumfence.agent.blocklist.core.BlocklistInput;
+import io.quorumfence.agent.ceph.core.BlocklistCommand;
+import io.quorumfence.agent.ceph.core.BlocklistCore;
+import io.quorumfence.agent.ceph.core.BlocklistInput;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -241,11 +241,11 @@ public final class SimCeph {
     /** Before the proof, an entry is only for an incarnation that has lost its lease for good. */
     private void judgeEntry(SimHost host) {
         CellRecord record = cell.oracle.latest();
-        Incarnation life = host.tmpfs.life;
+        Incarnation incarnation = host.tmpfs.incarnation;
         boolean isUnproven = record != null
-                && life != null
-                && record.openClaimOn(host.id, life)
-                        .filter(claim -> claim.incarnation().equals(life))
+                && incarnation != null
+                && record.openClaimOn(host.id, incarnation)
+                        .filter(claim -> claim.incarnation().equals(incarnation))
                         .isPresent();
         if (isUnproven && disks.isOn && !host.vms.isEmpty() && (host.holdsLease() || host.freezer.isClosed())) {
             cell.oracle.broken("BLOCKLIST", host.id + " is blocklisted although it may keep its VMs");
@@ -266,7 +266,7 @@ public final class SimCeph {
             cell.oracle.broken("PROOF", "the blocklist proves " + claim.suspect() + " absent, and Ceph serves it");
         }
         SimHost host = cell.host(claim.suspect());
-        boolean hasGuests = claim.incarnation().equals(host.tmpfs.life) && !host.vms.isEmpty();
+        boolean hasGuests = claim.incarnation().equals(host.tmpfs.incarnation) && !host.vms.isEmpty();
         if (hasGuests && host.keeper.awaitsOrdinaryReset()) {
             cell.oracle.broken("PROOF", "the blocklist proves " + host.id + " absent before its ordinary reset");
         }

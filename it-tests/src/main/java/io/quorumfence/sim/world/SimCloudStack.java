@@ -3,9 +3,9 @@ package io.quorumfence.sim.world;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.coordinator.cloudstack.CloudStackLoop;
 import io.quorumfence.coordinator.cloudstack.ManagementLink;
-import io.quorumfence.coordinator.core.GateState;
-import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
-import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
+import io.quorumfence.coordinator.cloudstack.core.CloudStackPlanner;
+import io.quorumfence.coordinator.cloudstack.core.CloudStatus;
+import io.quorumfence.coordinator.gate.core.GateState;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.cloudstack.TestCloud;
@@ -66,7 +66,7 @@ public final class SimCloudStack implements TestCloud.World {
     /** Above 0, the sender loses its connection, and the request reaches the server this much later. */
     public ToLongFunction<String> transitMs = command -> 0;
     /** What the newest coordinator shows of the VMs. */
-    public Supplier<List<CloudOutlook>> outlooks = List::of;
+    public Supplier<List<CloudStatus>> statuses = List::of;
 
     /** What it says of its jobs. */
     public Supplier<Optional<String>> overdue = Optional::empty;
@@ -98,7 +98,7 @@ public final class SimCloudStack implements TestCloud.World {
         CoordinatorProcess process = new CoordinatorProcess();
         CloudStackPlanner planner = new CloudStackPlanner(
                 cell.host(0).config.cell(), dryRun, (host, name) -> host.value().equals(name));
-        outlooks = () -> planner.outlooks(process.gate(), process.nowNs());
+        statuses = () -> planner.statuses(process.gate(), process.nowNs());
         CloudStackLoop loop = new CloudStackLoop(planner, process, process);
         overdue = loop::overdue;
         process.tick(loop);

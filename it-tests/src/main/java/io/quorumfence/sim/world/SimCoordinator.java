@@ -1,27 +1,26 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.StatusReport;
-import io.quorumfence.coordinator.agents.AgentLimits;
-import io.quorumfence.coordinator.agents.KnownParts;
-import io.quorumfence.coordinator.agents.StatusReader;
-import io.quorumfence.coordinator.agents.UnreadableAnswer;
-import io.quorumfence.coordinator.core.AgentReport;
-import io.quorumfence.coordinator.core.Basis;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.GateCommand;
-import io.quorumfence.coordinator.core.GateObservation;
-import io.quorumfence.coordinator.core.GatePolicy;
-import io.quorumfence.coordinator.core.GateState;
-import io.quorumfence.coordinator.core.GateStep;
-import io.quorumfence.coordinator.core.HostAnswer;
-import io.quorumfence.coordinator.core.PermitAnswer;
-import io.quorumfence.coordinator.core.StartGate;
-import io.quorumfence.coordinator.core.StartQuestion;
-import io.quorumfence.coordinator.core.Verdict;
-import io.quorumfence.coordinator.core.recovery.CellFacts;
-import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
+import io.quorumfence.agent.fencing.core.StatusReport;
+import io.quorumfence.coordinator.cell.AgentLimits;
+import io.quorumfence.coordinator.cell.KnownParts;
+import io.quorumfence.coordinator.cell.StatusReader;
+import io.quorumfence.coordinator.cell.UnreadableAnswer;
+import io.quorumfence.coordinator.cell.core.AgentReport;
+import io.quorumfence.coordinator.cell.core.Basis;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
+import io.quorumfence.coordinator.cell.core.HostAnswer;
+import io.quorumfence.coordinator.cell.core.PermitAnswer;
+import io.quorumfence.coordinator.cell.core.StartQuestion;
+import io.quorumfence.coordinator.gate.core.GateCommand;
+import io.quorumfence.coordinator.gate.core.GateObservation;
+import io.quorumfence.coordinator.gate.core.GateState;
+import io.quorumfence.coordinator.gate.core.GateStep;
+import io.quorumfence.coordinator.gate.core.StartGate;
+import io.quorumfence.coordinator.gate.core.Verdict;
+import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -31,6 +30,7 @@ import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
 import io.quorumfence.wire.api.RecordMessage;
+import io.quorumfence.wire.api.RecordMessage.PermitView;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.HashMap;
 import java.util.List;
@@ -247,15 +247,7 @@ public final class SimCoordinator {
     private static PermitAnswer permit(@Nullable ReplyCommand answer) {
         if (answer instanceof ReplyCommand.ReplyPermit given) {
             Permit p = given.permit();
-            return new PermitAnswer.Decided(new PermitView(
-                    p.id(),
-                    p.requestId(),
-                    p.vm(),
-                    p.lastHost(),
-                    p.destination(),
-                    p.destinationIncarnation().counter(),
-                    p.stage(),
-                    p.rung().code()));
+            return new PermitAnswer.Decided(PermitView.of(p));
         }
         return answer instanceof ReplyCommand.ReplyRefused no
                 ? new PermitAnswer.Rejected(no.code(), no.detail(), no.retryable())
@@ -294,9 +286,12 @@ public final class SimCoordinator {
                                 agent,
                                 null,
                                 cell.disks.of(host)::withAlerts,
-                                AgentFacts.known(agent).map(RecordMessage::of).orElse(null),
+                                CoreView.of(agent)
+                                        .known()
+                                        .map(RecordMessage::of)
+                                        .orElse(null),
                                 host.nowNs())
-                        .withRedundancy(redundancy.apply(host));
+                        .ofProcess(null, false, null, redundancy.apply(host));
                 cell.network.answer(host.index, place, () -> end.accept(read(host, status, startedNs)));
             }
         });

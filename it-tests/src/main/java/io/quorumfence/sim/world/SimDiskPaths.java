@@ -1,12 +1,9 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.model.HostId;
-import io.quorumfence.model.VmId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 
 /** The hosts' paths to the storage of the VMs' disks. Where it is on, each agent runs the production disk watch. */
 public final class SimDiskPaths {
@@ -28,11 +25,11 @@ public final class SimDiskPaths {
     final DiskStopWatch oracle;
     private boolean isOn;
     Optional<Duration> lostAfter = Optional.empty();
-    /** {@code selfFence.hangingDisks: reset}; set it before {@link #turnOn}. */
-    public boolean resetsHosts;
+    /** False for {@code selfFence.hangingDisks: alert}; set it before {@link #turnOn}. */
+    public boolean resetsHosts = true;
 
-    /** Stands for recovery's policy. */
-    public BiPredicate<VmId, HostId> mayRestartOn = (vm, host) -> true;
+    /** In a cell without recovery, whether a cloud would restart the VMs. */
+    public boolean cloudAccepts = true;
     /** How much longer than other calls a report of a host without storage is under way. */
     public long reportDelayNs;
 
@@ -56,6 +53,11 @@ public final class SimDiskPaths {
     /** VMs that were stopped for their disks. */
     public int stops() {
         return oracle.stops;
+    }
+
+    /** Whether the disk of one of the host's VMs has lately failed or hung. */
+    boolean mayMigrateBeforeReset(SimHost host) {
+        return isOn && resetsHosts && oracle.hasJustLackedDisk(host);
     }
 
     public SimGuestDisks of(SimHost host) {

@@ -1,19 +1,21 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.DiskFacts;
-import io.quorumfence.agent.vmdisk.core.DiskAlert;
-import io.quorumfence.agent.vmdisk.core.DiskCalls;
-import io.quorumfence.agent.vmdisk.core.DiskCommand;
-import io.quorumfence.agent.vmdisk.core.DiskCore;
-import io.quorumfence.agent.vmdisk.core.DiskInput;
-import io.quorumfence.agent.vmdisk.core.DiskSettings;
-import io.quorumfence.agent.vmdisk.core.DiskSight;
-import io.quorumfence.agent.vmdisk.core.MemorySight;
-import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.agent.diskwatch.core.DiskAlert;
+import io.quorumfence.agent.diskwatch.core.DiskCalls;
+import io.quorumfence.agent.diskwatch.core.DiskCommand;
+import io.quorumfence.agent.diskwatch.core.DiskCore;
+import io.quorumfence.agent.diskwatch.core.DiskInput;
+import io.quorumfence.agent.diskwatch.core.DiskSettings;
+import io.quorumfence.agent.diskwatch.core.DiskView;
+import io.quorumfence.agent.diskwatch.core.MemoryView;
+import io.quorumfence.agent.diskwatch.core.RunningVm;
+import io.quorumfence.agent.fencing.core.DiskFacts;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
+import io.quorumfence.model.recovery.RecoveryCalls.Destination;
+import io.quorumfence.model.recovery.RecoveryCalls.Destinations;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +39,8 @@ final class SimDiskWatch {
         cell = host.cell;
         disks = cell.disks.of(host);
         process = host.agent.process();
-        core = new DiskCore(new DiskSettings(host.config, cell.disks.lostAfter, cell.disks.resetsHosts));
+        core = new DiskCore(new DiskSettings(
+                host.config, cell.disks.lostAfter, cell.disks.resetsHosts && cell.disks.lostAfter.isPresent()));
         later(0, this::tick);
     }
 
@@ -62,8 +65,13 @@ final class SimDiskWatch {
             core.take(new DiskInput.Listed(disks.listed(), host.nowNs()), host.nowNs());
             core.take(disks.writes(), host.nowNs());
         }
-        for (DiskCommand command :
-                core.tick(new DiskSight(facts(), cell.disks.mayRestartOn, vm -> false, Long.MAX_VALUE), host.nowNs())) {
+        if (cell.recovery == null && cell.disks.cloudAccepts) {
+            List<Destination> anywhere = host.vms.all().stream()
+                    .map(vm -> new Destination(vm, List.of()))
+                    .toList();
+            core.take(new DiskInput.Accepted(new Destinations(anywhere, List.of())), host.nowNs());
+        }
+        for (DiskCommand command : core.tick(new DiskView(facts(), vm -> false, Long.MAX_VALUE), host.nowNs())) {
             host.agent.run(process, () -> carryOut(command));
         }
         later(DiskCore.TICK.toNanos(), this::tick);
@@ -138,11 +146,10 @@ final class SimDiskWatch {
     }
 
     private void askTurn(DiskCommand.AskTurn ask) {
-        call(ask.peer(), its -> its.core.givesTurn(host.id, its.host.nowNs()), isGiven -> {
-            if (isGiven) {
-                take(new DiskInput.TurnGiven(ask.peer(), ask.askedNs()));
-            }
-        });
+        call(
+                ask.peer(),
+                its -> its.core.answerTurn(host.id, its.host.nowNs()),
+                turn -> take(new DiskInput.TurnAnswered(ask.peer(), ask.askedNs(), turn)));
     }
 
     private <T> void call(HostId id, Function<SimDiskWatch, T> question, Consumer<T> answered) {
@@ -165,6 +172,6 @@ final class SimDiskWatch {
 
     private DiskCalls.Answer answer(DiskCalls.Question question) {
         long availableMiB = disks.quirks.contains(SimGuestDisks.Quirk.NO_MEMORY) ? 0 : 1_000;
-        return core.answer(question, facts(), new MemorySight(availableMiB, null, Map.of(), name -> 0), host.nowNs());
+        return core.answer(question, facts(), new MemoryView(availableMiB, null, Map.of(), name -> 0), host.nowNs());
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.vmdisk.core.ReadResult;
+import io.quorumfence.agent.disk.core.ReadResult;
 import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.DiskLook;
 import io.quorumfence.model.StorageId;

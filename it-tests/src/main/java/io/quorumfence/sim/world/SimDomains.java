@@ -1,9 +1,9 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.step.HostInput;
-import io.quorumfence.agent.recovery.host.Definition;
-import io.quorumfence.agent.recovery.host.LocalFirmware;
-import io.quorumfence.agent.recovery.host.WatchedFile;
+import io.quorumfence.agent.vm.core.step.HostInput;
+import io.quorumfence.agent.vm.host.port.Definition;
+import io.quorumfence.agent.vm.host.port.LocalFirmware;
+import io.quorumfence.agent.vm.host.port.WatchedFile;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VolumeFact;
@@ -43,6 +43,8 @@ public final class SimDomains implements VmEvents {
     /** VMs that leave this host without their stored definition, as with a plain virsh migrate --live. */
     public final Set<VmId> leavesDefinition = new TreeSet<>();
 
+    /** Whether the agent hears of each change. */
+    public boolean hasEvents = true;
     /** Runs when the agent has updated the disks of a definition, before the scan that follows at once. */
     public Runnable afterUpdate = () -> {};
 
@@ -122,7 +124,7 @@ public final class SimDomains implements VmEvents {
     }
 
     void install(VmId vm, List<Definition.SealedFile> files, LocalFirmware local) {
-        if (firmware(vm).stream().noneMatch(local::wins)) {
+        if (firmware(vm).stream().noneMatch(file -> local.wins(file, Long.MAX_VALUE))) {
             files.forEach(file -> variables.put(vm, Integer.valueOf(file.content())));
         }
     }
@@ -268,6 +270,8 @@ public final class SimDomains implements VmEvents {
 
     @Override
     public void changed() {
-        host.after(EVENT_NS, () -> recovery.agent(host).tell(new HostInput.VmsChanged()));
+        if (hasEvents) {
+            host.after(EVENT_NS, () -> recovery.agent(host).tell(new HostInput.VmsChanged()));
+        }
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.shell.Undone;
+import io.quorumfence.agent.fencing.Undone;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
@@ -52,7 +52,7 @@ public final class SimEffects {
             cell.network.send(host, c);
         } else if (command instanceof StorageCommand c) {
             promisesWhatIs(host, c);
-            host.lane(c.storage()).carry(c);
+            host.worker(c.storage()).carry(c);
         } else if (command instanceof PeerCommand c) {
             peer(host, c);
         } else if (command instanceof LocalCommand c) {
@@ -62,7 +62,10 @@ public final class SimEffects {
         }
     }
 
-    /** Rule 4: a beat never promises an end that the keeper does not have; what a latched life promised may be kept. */
+    /**
+     * Rule 4: a beat never promises an end that the keeper does not have; what a latched incarnation promised may be
+     * kept.
+     */
     private void promisesWhatIs(SimHost host, StorageCommand command) {
         if (command instanceof StorageCommand.BeatRound c
                 && c.beat().phase() == HostPhase.JOINED
@@ -185,7 +188,7 @@ public final class SimEffects {
         } else if (command instanceof LocalCommand.StoreCleared c) {
             files.cleared = c.counter();
         } else if (command instanceof LocalCommand.StoreIncarnation c) {
-            files.life = c.life();
+            files.incarnation = c.life();
             files.joined = c.joined();
             if (!files.isFull) {
                 files.kept = c.life();

@@ -1,9 +1,10 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.Bundle;
-import io.quorumfence.agent.recovery.core.step.Call;
-import io.quorumfence.agent.recovery.core.step.HostCommand;
-import io.quorumfence.agent.recovery.core.step.HostRecovery;
+import io.quorumfence.agent.vm.core.catalog.Bundle;
+import io.quorumfence.agent.vm.core.step.Call;
+import io.quorumfence.agent.vm.core.step.HostCommand;
+import io.quorumfence.agent.vm.core.step.HostRecovery;
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.sim.world.SimRecoveryProcess.End;
@@ -34,12 +35,8 @@ final class SimFeeds {
         });
         reader.serve(
                 HostCommand.FetchDefinitions.class,
-                (command, end) -> call(
-                        command.peer(),
-                        HostRecovery.DEFINITIONS,
-                        new Bundle.Request(command.vms()),
-                        Bundle.class,
-                        end));
+                (command, end) ->
+                        call(command.peer(), HostRecovery.DEFINITIONS, new Bundle.Request(command.vms()), end));
     }
 
     /** Nothing is sent while there is no news. An idle poll ends without a message, and less often than a real one. */
@@ -51,7 +48,7 @@ final class SimFeeds {
                     poll.end.fails(NO_ANSWER);
                 } else {
                     HostCommand.FetchChanges it = poll.command;
-                    call(it.peer(), HostRecovery.CHANGES, it.cursor(), RecoveryCalls.Feed.class, poll.end);
+                    call(it.peer(), HostRecovery.CHANGES, it.cursor(), poll.end);
                 }
             } else if (source != null && reader.host.cell.time.nowNs() - poll.sentNs > IDLE_NS && polls.remove(poll)) {
                 endIdle(poll, source);
@@ -70,11 +67,12 @@ final class SimFeeds {
             RecoveryCalls.Cursor cursor = poll.command.cursor();
             poll.end.with(new RecoveryCalls.Feed(
                     cursor,
-                    source.core.catalog().entries().page(cursor.sequence()).changes()));
+                    source.core.catalog.entries().page(cursor.sequence()).changes()));
         }
     }
 
-    private <T extends Record> void call(HostId peer, String path, Record request, Class<T> type, End<T> end) {
+    private <Q extends Record, T extends Record> void call(
+            HostId peer, AgentEndpoint<Q, T> endpoint, Q request, End<T> end) {
         boolean[] hasEnded = {false};
         Consumer<Runnable> first = ending -> {
             if (!hasEnded[0]) {
@@ -85,9 +83,8 @@ final class SimFeeds {
         agent(peer)
                 .call(
                         reader.host.index,
-                        path,
+                        endpoint,
                         request,
-                        type,
                         answer -> reader.after(0, () -> first.accept(() -> end.with(answer))));
         reader.after(LIMIT_NS + 4 * reader.host.cell.faults.delayNs, () -> first.accept(() -> end.fails(NO_ANSWER)));
     }

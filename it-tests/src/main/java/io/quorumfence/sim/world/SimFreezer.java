@@ -21,6 +21,9 @@ public final class SimFreezer {
     /** How much longer than usual the filter takes to open. */
     public long resumeLagNs;
 
+    /** What the program finds in its way, although the agent's last check has passed; empty for nothing. */
+    public String obstacle = "";
+
     public int resumes;
 
     private boolean marked;
@@ -45,6 +48,12 @@ public final class SimFreezer {
         marked = true;
         int process = host.agent.process();
         host.after(host.cell.upTo(300 * SimCell.MILLI), () -> {
+            if (!obstacle.isEmpty()) {
+                marked = false;
+                host.cell.oracle.stops.freezeFailed(host);
+                host.agent.run(process, () -> host.agent.offer(new EffectObservation.FreezeRefused(obstacle)));
+                return;
+            }
             boolean frozen = !host.cell.chance(failures);
             if (frozen) {
                 host.note("closes its packet filter");
@@ -75,7 +84,7 @@ public final class SimFreezer {
 
     private void checkUnproven() {
         CellRecord record = Objects.requireNonNull(host.cell.oracle.latest());
-        boolean proven = record.standingClaimOn(host.id, Objects.requireNonNull(host.tmpfs.life))
+        boolean proven = record.standingClaimOn(host.id, Objects.requireNonNull(host.tmpfs.incarnation))
                 .filter(Claim::isProven)
                 .isPresent();
         if (proven && queued.stream().anyMatch(vm -> !host.spares(vm))) {

@@ -1,13 +1,13 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
+import io.quorumfence.coordinator.cell.core.StartQuestion;
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
@@ -121,7 +121,7 @@ public final class SimGate {
         ask(cell.host(a.last), id -> new RequestObservation.AbsenceAsked(id, a.vm), reply -> {
             if (reply instanceof ReplyCommand.ReplyAbsence says) {
                 if (says.answer() == ReplyCommand.Absence.ABSENT) {
-                    pause(() -> grant(a, new PermitBasis.HostSays(a.last, says.life(), Rung.HOST_SAYS), 2));
+                    pause(() -> grant(a, new PermitBasis.HostSays(a.last, says.life(), FencingMethod.HOST_SAYS), 2));
                 }
             } else {
                 proof(a);
@@ -136,10 +136,11 @@ public final class SimGate {
             return;
         }
         AgentState state = reader.agent.state();
-        Optional<CellRecord> record = state == null ? Optional.empty() : AgentFacts.known(state);
+        Optional<CellRecord> record =
+                state == null ? Optional.empty() : CoreView.of(state).known();
         Optional<Claim> claim = record.flatMap(r -> r.host(a.last)
                 .map(HostEntry::incarnation)
-                .flatMap(life -> r.standingClaimOn(a.last, life))
+                .flatMap(incarnation -> r.standingClaimOn(a.last, incarnation))
                 .filter(Claim::isProven));
         claim.ifPresent(proven -> pause(() -> grant(a, new PermitBasis.ProvenClaim(proven.token()), 2)));
     }

@@ -1,12 +1,12 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.vmdisk.core.DiskAlert;
-import io.quorumfence.agent.vmdisk.core.DiskInput;
-import io.quorumfence.agent.vmdisk.core.DiskSource;
-import io.quorumfence.agent.vmdisk.core.ReadResult;
-import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.agent.disk.core.DiskSource;
+import io.quorumfence.agent.disk.core.ReadResult;
+import io.quorumfence.agent.diskwatch.core.DiskAlert;
+import io.quorumfence.agent.diskwatch.core.DiskInput;
+import io.quorumfence.agent.diskwatch.core.RunningVm;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.message.AlertSubject;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.sim.world.SimDiskPaths.Path;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.ArrayList;
@@ -29,7 +29,6 @@ public final class SimGuestDisks {
         /** qemu pauses on every error, not only for lack of space. */
         PAUSES_ON_ERROR,
         PAUSED_BY_OWNER,
-        CACHED,
         COPYING,
         /** Opening the disk by its name fails, and qemu's own handle works. */
         NAME_FAILS,
@@ -41,7 +40,9 @@ public final class SimGuestDisks {
         /** The guest keeps failing on one block, and the first block can be read. */
         BAD_SECTOR,
         /** Each guest has a second disk, which hangs. */
-        SECOND_DISK_HANGS
+        SECOND_DISK_HANGS,
+        /** Each guest has a second disk, which works whatever the first does. */
+        SECOND_DISK_WORKS
     }
 
     private static final String HOME = "/vms/shared/";
@@ -58,10 +59,13 @@ public final class SimGuestDisks {
 
     private Path path = Path.WELL;
     private boolean holdsProcess;
-    private long completedNs;
+    private final Map<VmId, Long> completedNs = new HashMap<>();
     public final Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
     /** Guests that write nothing. */
     public final Set<VmId> idle = new HashSet<>();
+
+    /** Guests whose disks lie on another storage, which this host always reaches. */
+    public final Set<VmId> elsewhere = new HashSet<>();
 
     public int resumes;
 
@@ -93,13 +97,13 @@ public final class SimGuestDisks {
     /** A disk that a script has put on a quorum storage shares that storage's faults. */
     Path pathOf(VmId vm) {
         String placed = placedDisk(vm);
-        return placed == null ? path : pathOf(placed);
+        return placed != null ? pathOf(placed) : elsewhere.contains(vm) ? Path.WELL : path;
     }
 
     private Path pathOf(String disk) {
         Optional<Integer> storage = storageOf(disk);
         if (storage.isEmpty()) {
-            return path;
+            return elsewhere.stream().anyMatch(vm -> disk.equals(HOME + vm)) ? Path.WELL : path;
         }
         SimFaults faults = host.cell.faults;
         if (faults.isHanging(host.index, storage.get())) {
@@ -144,7 +148,7 @@ public final class SimGuestDisks {
         if (quirks.contains(Quirk.NAME_HANGS) || (disk.endsWith(SECOND) && quirks.contains(Quirk.SECOND_DISK_HANGS))) {
             return;
         }
-        Path now = pathOf(disk);
+        Path now = disk.endsWith(SECOND) && quirks.contains(Quirk.SECOND_DISK_WORKS) ? Path.WELL : pathOf(disk);
         if (now == Path.HANGS) {
             Runnable again = () -> read(disk, answer);
             storageOf(disk)
@@ -185,10 +189,20 @@ public final class SimGuestDisks {
 
     /** What the guests' counters show. */
     DiskInput.Writes writes() {
-        if (host.vms.all().stream().anyMatch(vm -> pathOf(vm) == Path.WELL && !idle.contains(vm))) {
-            completedNs = host.nowNs();
+        List<DiskInput.Counter> counters = new ArrayList<>();
+        for (VmId vm : host.vms.all()) {
+            boolean writes = !idle.contains(vm);
+            if (writes && pathOf(vm) == Path.WELL) {
+                completedNs.put(vm, host.nowNs());
+            }
+            counters.add(
+                    new DiskInput.Counter(vm, "vda", writes && holds(pathOf(vm)), completedNs.getOrDefault(vm, 0L)));
         }
-        return new DiskInput.Writes(host.vms.all().stream().anyMatch(vm -> holds(pathOf(vm))), completedNs);
+        return new DiskInput.Writes(counters);
+    }
+
+    void accepted(RecoveryCalls.Destinations word) {
+        Optional.ofNullable(watch).ifPresent(known -> known.take(new DiskInput.Accepted(word)));
     }
 
     public RunningVm.Pause pauseOf(VmId vm) {
@@ -210,22 +224,15 @@ public final class SimGuestDisks {
     }
 
     private List<RunningVm.Disk> disks(VmId vm) {
-        RunningVm.Disk first = new RunningVm.Disk(
-                "vda", List.of(sourceOf(vm)), quirks.contains(Quirk.CACHED), quirks.contains(Quirk.COPYING));
-        return quirks.contains(Quirk.SECOND_DISK_HANGS)
-                ? List.of(first, new RunningVm.Disk("vdb", List.of(source(HOME + vm + SECOND)), false, false))
+        RunningVm.Disk first = new RunningVm.Disk("vda", List.of(sourceOf(vm)), quirks.contains(Quirk.COPYING));
+        return quirks.contains(Quirk.SECOND_DISK_HANGS) || quirks.contains(Quirk.SECOND_DISK_WORKS)
+                ? List.of(first, new RunningVm.Disk("vdb", List.of(source(HOME + vm + SECOND)), false))
                 : List.of(first);
     }
 
     /** Adds the disk watch's alerts to those of the agent's core. */
     List<StatusMessage.Alert> withAlerts(List<StatusMessage.Alert> ofCore) {
-        return Stream.concat(
-                        ofCore.stream(),
-                        alerts().stream()
-                                .map(alert -> StatusMessage.Alert.of(
-                                        alert.code().code(),
-                                        alert.text(),
-                                        AlertSubject.of(host.id, List.of(alert.vm())))))
+        return Stream.concat(ofCore.stream(), alerts().stream().map(alert -> alert.shown(host.id)))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.GuestStates.Answer;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The guests inside the VMs of a cell with recovery. It checks each reset, and the order of restarts. */
 public final class SimGuests {
@@ -191,10 +193,18 @@ public final class SimGuests {
                     && !(ranUnseen && other.state() == VmEntry.State.STOPPED)
                     && nowNs - first.ignoredNs > POLL_NS
                     && nowNs - first.readyNs > NEWS_NS
-                    && nowNs - guest(vm).ranNs < orderWaitNs(vm) / 10 * 9) {
+                    && nowNs - guest(vm).ranNs < orderWaitNs(vm) / 10 * 9
+                    && !isDisabled()) {
                 cell.oracle.broken("ORDER", vm + " is asked for while " + other.vm() + " is not ready");
             }
         }
+    }
+
+    /** The operator then chooses which VMs come back. */
+    private boolean isDisabled() {
+        return cell.hosts().stream()
+                .flatMap(host -> Stream.ofNullable(host.agent.state()))
+                .anyMatch(state -> CoreView.of(state).cellSwitch().isDisabled());
     }
 
     private Optional<SimHost> hostOf(VmId vm) {

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.HostChecks.Verdict;
+import io.quorumfence.agent.vm.core.migration.HostChecks.Verdict;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Vitals;
 import java.util.ArrayList;

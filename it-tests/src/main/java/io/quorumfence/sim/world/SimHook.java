@@ -1,7 +1,7 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
@@ -79,7 +79,9 @@ final class SimHook {
     /** What the agent process that was asked has added to the deadline. */
     private long extraNs(int process) {
         AgentState state = host.agent.state();
-        return state != null && host.agent.process() == process ? AgentFacts.hookExtraNs(state) : 0;
+        return state != null && host.agent.process() == process
+                ? CoreView.of(state).hookExtraNs()
+                : 0;
     }
 
     /** The hook looks at what SSH fencing left as the last thing. */

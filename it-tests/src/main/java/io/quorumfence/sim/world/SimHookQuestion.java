@@ -1,7 +1,7 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.DiskGuard;
-import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.vm.core.DiskGuard;
+import io.quorumfence.agent.vm.core.step.HostInput;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import java.util.List;
@@ -45,7 +45,7 @@ final class SimHookQuestion {
                 .or(() -> recovery.owners.existingDisk(host, vm));
         ask(process -> {
             boolean isByHand =
-                    source.isEmpty() && process.core.disks().ordered(vm).isEmpty();
+                    source.isEmpty() && process.core.disks.ordered(vm).isEmpty();
             return new HostInput.DisksAsked(vm, () -> request(process, disk), refusal -> {
                 disk.filter(any -> refusal.isEmpty() && isByHand && !isOver)
                         .ifPresent(image -> recovery.watch.admitsDisk(host, vm, image));
@@ -98,7 +98,7 @@ final class SimHookQuestion {
     private DiskGuard.Request request(SimRecoveryProcess running, Optional<SimImages.Image> disk) {
         List<Part> parts = disk.map(image -> recovery.images.parts(new VmSpec(vm, 0, image, false)))
                 .orElse(List.of());
-        Map<String, Part.Sight> sights = running.hypervisor.scans.sights(parts);
+        Map<String, Part.View> views = running.hypervisor.scans.views(parts);
         return new DiskGuard.Request(
                 vm,
                 vm.toString(),
@@ -106,7 +106,7 @@ final class SimHookQuestion {
                         .map(part -> new Part(
                                 part.need(),
                                 part.use(),
-                                Objects.requireNonNull(sights.get(part.need())).ids()))
+                                Objects.requireNonNull(views.get(part.need())).ids()))
                         .toList(),
                 source.isPresent());
     }

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.BootFacts;
+import io.quorumfence.agent.fencing.core.BootFacts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.Member;
@@ -19,7 +19,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** One hypervisor: power, kernel boots, keeper and watchdog, tmpfs, lanes, VMs and the agent's process. */
+/** One hypervisor: power, kernel boots, keeper and watchdog, tmpfs, workers, VMs and the agent's process. */
 public final class SimHost {
     private static final long FIRST_CLOCK_NS = 1;
     /** What a shutdown waits at most for an agent that has something to say. */
@@ -41,7 +41,7 @@ public final class SimHost {
     public final SimVms vms = new SimVms(this);
     public final SimDisks disks = new SimDisks(this);
     public final SimFreezer freezer = new SimFreezer(this);
-    public final List<SimLane> lanes = new ArrayList<>();
+    public final List<SimWorker> workers = new ArrayList<>();
 
     public boolean powered;
     boolean frozen;
@@ -98,7 +98,7 @@ public final class SimHost {
         this.clock = new SimClock(ratePpm);
         this.keeper = new SimKeeper(this);
         keeper.end();
-        cell.storages().forEach(storage -> lanes.add(new SimLane(this, storage)));
+        cell.storages().forEach(storage -> workers.add(new SimWorker(this, storage)));
     }
 
     /** What this host's clock shows. */
@@ -119,7 +119,7 @@ public final class SimHost {
         keeper = new SimKeeper(this);
         note("boots");
         after(cell.bootNs(), () -> {
-            lanes.forEach(SimLane::boot);
+            workers.forEach(SimWorker::boot);
             up = true;
             agent.start();
         });
@@ -138,7 +138,7 @@ public final class SimHost {
         agent.stop();
         standIn.powerLost();
         keeper.end();
-        lanes.forEach(SimLane::powerLost);
+        workers.forEach(SimWorker::powerLost);
         vms.lose();
         freezer.open();
         cell.oracle.powerLost(this);
@@ -246,7 +246,10 @@ public final class SimHost {
         keeper.clockChanged();
     }
 
-    /** An armed life goes on under the terms it promised (rule 4); what is answered holds for the next process too. */
+    /**
+     * An armed incarnation goes on under the terms it promised (rule 4); what is answered holds for the next process
+     * too.
+     */
     void readConfig() {
         CellConfig promised = tmpfs.terms;
         boolean armed = cell.arms(this);
@@ -254,7 +257,7 @@ public final class SimHost {
                 ? configured.under(promised.deadlines(), promised.action(), promised.watchdog())
                 : configured;
         tmpfs.terms = config;
-        if (!armed && tmpfs.life != null && cell.arms(this)) {
+        if (!armed && tmpfs.incarnation != null && cell.arms(this)) {
             cell.oracle.armsFromNowOn(this);
         }
     }
@@ -286,15 +289,15 @@ public final class SimHost {
         CellConfig next = ConfigChange.on(configured, List.of(storage));
         CellRecord first = CellRecord.first(next.cell(), next.hosts(), next.storageIds());
         agent.stop();
-        lanes.clear();
-        lanes.add(new SimLane(this, new SimStorage(cell, storage, 0, first, next.hosts())));
+        workers.clear();
+        workers.add(new SimWorker(this, new SimStorage(cell, storage, 0, first, next.hosts())));
         restartWith(next, afterNs);
     }
 
-    SimLane lane(StorageId storage) {
-        for (SimLane lane : lanes) {
-            if (lane.isOf(storage)) {
-                return lane;
+    SimWorker worker(StorageId storage) {
+        for (SimWorker worker : workers) {
+            if (worker.isOf(storage)) {
+                return worker;
             }
         }
         throw new IllegalArgumentException(id + " has no lane to storage " + storage);
@@ -340,7 +343,7 @@ public final class SimHost {
         });
     }
 
-    /** Whether its lanes read the blocks at this host's place. */
+    /** Whether its workers read the blocks at this host's place. */
     boolean looksAt(int place) {
         return place < config.members().size();
     }

@@ -1,12 +1,11 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.HostAction;
-import io.quorumfence.agent.recovery.core.RecoveryCore;
-import io.quorumfence.agent.recovery.core.StartStep;
-import io.quorumfence.agent.recovery.core.step.Call;
-import io.quorumfence.agent.recovery.core.step.HostCommand;
-import io.quorumfence.agent.recovery.host.Definition;
-import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.vm.core.RecoveryCore;
+import io.quorumfence.agent.vm.core.step.Call;
+import io.quorumfence.agent.vm.core.step.HostCommand;
+import io.quorumfence.agent.vm.host.port.Definition;
+import io.quorumfence.agent.vm.host.port.HostAction;
+import io.quorumfence.agent.vm.host.port.Hypervisor;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
@@ -79,10 +78,9 @@ final class SimHypervisor {
         process.serve(
                 HostCommand.LookAtImages.class,
                 (it, end) -> process.after(CHECK_NS, () -> end.with(recovery.images.look(host, it.question()))));
-        process.serve(HostCommand.CheckStart.class, (it, end) -> {
-            StartStep.Check check = it.check();
+        process.serve(HostCommand.CheckStart.class, (check, end) -> {
             HostCommand.Checked found = new HostCommand.Checked(
-                    scans.sights(check.parts()),
+                    scans.views(check.parts()),
                     recovery.images.overlayOn(host, check.parts(), check.leftovers(), check.known()));
             process.after(CHECK_NS + recovery.checkDelayNs, () -> end.with(found));
         });
@@ -152,7 +150,7 @@ final class SimHypervisor {
         if (!inputs.equals(assessed)) {
             assessed = inputs;
             findings = RecoveryCore.findings(
-                    vms, part -> SimImages.sight(part, hasOtherExport).with(domains.facts));
+                    vms, part -> SimImages.view(part, hasOtherExport).with(domains.facts));
         }
         SimLinks links = recovery.links;
         return new HostCommand.Assessment(
@@ -163,7 +161,7 @@ final class SimHypervisor {
                 links.hostMiB,
                 new HugePages(0, List.of()),
                 Optional.empty(),
-                new MigrationReport(List.of(), links.links(), links.sizes(host)),
+                new MigrationReport(List.of(), links.links(), links.sizes(host), null),
                 host.tmpfs.isShuttingDown);
     }
 

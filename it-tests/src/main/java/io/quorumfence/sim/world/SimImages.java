@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.definition.LeftImages;
+import io.quorumfence.agent.vm.core.run.LeftImages;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -74,7 +74,7 @@ public final class SimImages {
                                 false,
                                 false,
                                 Optional.ofNullable(modified.get(image)),
-                                sight(Part.of(image.need(), Part.Use.DISK), false)
+                                view(Part.of(image.need(), Part.Use.DISK), false)
                                         .ids(),
                                 chain(image).stream().skip(1).map(Image::need).toList())));
         return new LeftImages.Look(found, false);
@@ -101,10 +101,10 @@ public final class SimImages {
     }
 
     /** Every host has a file of each name. Only one on the share has an id. */
-    static Part.Sight sight(Part part, boolean hasOtherExport) {
+    static Part.View view(Part part, boolean hasOtherExport) {
         String path = part.need().substring(Part.PATH.length());
         String export = Part.EXPORT + (hasOtherExport ? "nas:/other" : "nas:/vms");
-        return Part.Sight.present(path.startsWith(SHARE) ? List.of(export + path) : List.of());
+        return Part.View.present(path.startsWith(SHARE) ? List.of(export + path) : List.of());
     }
 
     /** An image that the host sees on top of a disk among the parts, and that is neither known nor left over. */

@@ -1,7 +1,7 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.step.Call;
-import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.vm.core.step.Call;
+import io.quorumfence.agent.vm.core.step.HostInput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

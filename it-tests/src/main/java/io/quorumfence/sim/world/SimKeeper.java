@@ -30,6 +30,8 @@ public final class SimKeeper {
     private boolean byExpiry;
 
     private boolean over;
+    private boolean isIdleRequested;
+    private boolean isIdle;
     private long lastFeedNs;
     /** Number the scheduled look and the scheduled reset; one with an older number is void. */
     private long looks;
@@ -89,7 +91,7 @@ public final class SimKeeper {
         return watchdogNs;
     }
 
-    /** The newest life that has joined in this boot, 0 if none. */
+    /** The newest incarnation that has joined in this boot, 0 if none. */
     long counter() {
         return counter;
     }
@@ -122,6 +124,22 @@ public final class SimKeeper {
         return real && expiryNs != LocalCommand.NO_EXPIRY;
     }
 
+    public boolean isIdle() {
+        return isIdle;
+    }
+
+    void requestIdle(boolean isRequested) {
+        isIdleRequested = isRequested;
+        idleOrWake();
+    }
+
+    /** A keeper that does not run changes nothing. */
+    private void idleOrWake() {
+        if (isRunning()) {
+            isIdle = real && isIdleRequested && expiryNs == LocalCommand.NO_EXPIRY && feeding;
+        }
+    }
+
     /** The host went away: nothing here happens any more. */
     void end() {
         over = true;
@@ -132,6 +150,7 @@ public final class SimKeeper {
         boolean sooner = newExpiryNs < expiryNs;
         counter = newCounter;
         expiryNs = newExpiryNs;
+        idleOrWake();
         if (!feeding || sooner) {
             look(++looks);
         }
@@ -197,7 +216,7 @@ public final class SimKeeper {
     /** The watchdog fires one timeout after this feed, unless another follows. */
     private void feedLast(long trueNs) {
         lastFeedNs = Math.max(lastFeedNs, trueNs);
-        if (!real) {
+        if (!real || isIdle) {
             return;
         }
         long at = host.clock.trueAt(host.clock.read(lastFeedNs) + watchdogNs + lateNs);
@@ -236,6 +255,7 @@ public final class SimKeeper {
             return;
         }
         stopped = false;
+        idleOrWake();
         if (feedOwed) {
             feedOwed = false;
             feedLate();

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.host.Handover;
+import io.quorumfence.agent.vm.host.port.Handover;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.MigrationReport;
 import java.util.ArrayList;

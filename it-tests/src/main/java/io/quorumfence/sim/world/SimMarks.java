@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.vm.core.step.HostInput;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Slot;
@@ -23,7 +23,7 @@ final class SimMarks {
         this.recovery = recovery;
     }
 
-    /** The host's lane begins an operation. */
+    /** The host's worker begins an operation. */
     void begins(SimHost host, SimStorage storage, StorageCommand command) {
         if (command instanceof StorageCommand.BeatRound round) {
             recovery.agent(host)
@@ -38,12 +38,12 @@ final class SimMarks {
         }
     }
 
-    /** A lane that opens has read its host's own last beat. */
+    /** A worker that opens has read its host's own last beat. */
     void opens(SimHost host, SimStorage storage) {
         storage.beat(host.id).ifPresent(beat -> read(host, storage, host.id, Slot.of(beat)));
     }
 
-    /** The host's lane has read this. Recovery gets the marks before the fencing core gets the beats. */
+    /** The host's worker has read this. Recovery gets the marks before the fencing core gets the beats. */
     void read(SimHost host, SimStorage storage, StorageObservation result) {
         if (result instanceof StorageObservation.BeatRoundDone round) {
             readPeers(host, storage, round.beats());

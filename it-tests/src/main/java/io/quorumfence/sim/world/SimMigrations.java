@@ -1,10 +1,10 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.step.Call;
-import io.quorumfence.agent.recovery.core.step.HostCommand;
-import io.quorumfence.agent.recovery.host.Handover;
-import io.quorumfence.agent.recovery.host.Handover.Source;
-import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
+import io.quorumfence.agent.vm.core.step.Call;
+import io.quorumfence.agent.vm.core.step.HostCommand;
+import io.quorumfence.agent.vm.host.port.Handover;
+import io.quorumfence.agent.vm.host.port.Handover.Source;
+import io.quorumfence.agent.vm.host.port.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.sim.world.SimRecoveryProcess.End;

@@ -28,6 +28,8 @@ public final class SimMove {
     public long confirmNs = 50 * SimCell.MILLI;
 
     public boolean breaks;
+    /** The source gets no answer, and resumes the guest instead of ending its process. */
+    public boolean losesAnswer;
 
     /** Takes the place of {@link #copyNs}. */
     private @Nullable SimTransfer transfer;
@@ -52,6 +54,11 @@ public final class SimMove {
     public void begin() {
         boolean possible = from != to && from.vms.isRunning(vm) && !from.vms.isArriving(vm) && isMovable();
         if (!possible || from.vms.isHandedOver(vm) || to.vms.isRunning(vm) || !from.vms.leaving.add(vm)) {
+            return;
+        }
+        if (transfer != null && to.vms.libvirtHangs) {
+            // libvirtd prepares the destination and calls its hook, so nothing begins. The source's agent gives up.
+            from.after(KEEPALIVE_SECONDS * 1_000 * SimCell.MILLI, this::over);
             return;
         }
         // The first question of a slow migration comes before libvirt has a domain.
@@ -214,7 +221,9 @@ public final class SimMove {
     private void confirm() {
         from.vms.handOver(vm, to);
         from.after(confirmNs, () -> {
-            if (from.vms.isHandedOver(vm)) {
+            if (losesAnswer) {
+                from.vms.takeBack(vm);
+            } else if (from.vms.isHandedOver(vm)) {
                 from.vms.stop(vm);
             }
         });

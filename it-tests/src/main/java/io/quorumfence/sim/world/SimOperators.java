@@ -1,7 +1,7 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.HangingHostCheck;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.gate.core.HangingHostCheck;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.ReplyId;
@@ -92,7 +92,7 @@ public final class SimOperators {
     }
 
     /**
-     * Tells every agent that the life on his screen is dead. Screen and word may be late.
+     * Tells every agent that the incarnation on his screen is dead. Screen and word may be late.
      *
      * @param mistaken he has not looked, or at another host; else he says it of hosts without power only
      */

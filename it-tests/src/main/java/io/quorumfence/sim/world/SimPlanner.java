@@ -1,23 +1,23 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.recovery.BalancePlan;
-import io.quorumfence.coordinator.core.recovery.MigrationEstimate;
-import io.quorumfence.coordinator.core.recovery.MoveEdits;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
-import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
-import io.quorumfence.coordinator.core.recovery.intent.Request;
-import io.quorumfence.coordinator.core.shutdown.CellShutdownCalls;
+import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.protocol.Stopping.CellStop;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.recovery.core.intent.TrackedIntent;
+import io.quorumfence.coordinator.recovery.core.plan.BalancePlan;
+import io.quorumfence.coordinator.recovery.core.plan.MigrationEstimate;
+import io.quorumfence.coordinator.recovery.core.plan.MoveEdits;
+import io.quorumfence.coordinator.recovery.core.plan.RecoveryCommand;
+import io.quorumfence.coordinator.recovery.core.plan.ReturnStatus;
+import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
+import io.quorumfence.coordinator.recovery.core.shutdown.CellShutdownCalls;
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.Catalog;
-import io.quorumfence.model.recovery.IntentBook;
-import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.StopCalls;
@@ -76,10 +76,10 @@ public final class SimPlanner {
     }
 
     /** What {@code qf recovery} shows for the VM. */
-    public Optional<String> outlook(VmId vm) {
-        return planner.outlooks().stream()
-                .filter(outlook -> isAlive && outlook.vm().equals(vm))
-                .map(outlook -> outlook.phase().word() + " " + outlook.code() + " " + outlook.detail())
+    public Optional<String> status(VmId vm) {
+        return planner.statuses().stream()
+                .filter(status -> isAlive && status.vm().equals(vm))
+                .map(status -> status.phase().word() + " " + status.code() + " " + status.detail())
                 .findFirst();
     }
 
@@ -94,17 +94,17 @@ public final class SimPlanner {
     }
 
     /** What the API does for {@code qf vm start}, {@code shutdown}, {@code stop} and {@code migrate}. */
-    public Request ask(VmId vm, VmIntent.Wish wish) {
+    public TrackedIntent ask(VmId vm, VmIntent.Wish wish) {
         var author = new VmIntent.Author("operator", "", cell.time.nowNs() / SimCell.MILLI);
         return watch(planner.intents().ask(vm, wish, author, List.of(), gate.nowNs()));
     }
 
     /** The intent as this coordinator shows it. */
-    public Optional<Request> find(String intent) {
+    public Optional<TrackedIntent> find(String intent) {
         return planner.intents().find(intent, gate.nowNs());
     }
 
-    private Request watch(Request request) {
+    private TrackedIntent watch(TrackedIntent request) {
         stepSoon();
         VmIntent intent = request.intent();
         recovery.watch.requested(vm -> intent.goal() == VmIntent.Goal.START
@@ -119,7 +119,7 @@ public final class SimPlanner {
     }
 
     /** As {@code qf plan --lose}. */
-    public List<VmOutlook> planLoss(SimHost host) {
+    public List<VmStatus> planLoss(SimHost host) {
         return planner.planLoss(host.id, gate.facts().orElseThrow(), gate.nowNs());
     }
 
@@ -136,7 +136,7 @@ public final class SimPlanner {
     }
 
     /** Asks for one move of the plan. */
-    public Request balance(BalancePlan plan, VmId vm, HostId to) {
+    public TrackedIntent balance(BalancePlan plan, VmId vm, HostId to) {
         return watch(planner.intents()
                 .ask(
                         vm,
@@ -182,6 +182,22 @@ public final class SimPlanner {
     /** As {@code qf cell shutdown}. */
     public void shutDownCell(long deadlineMs) {
         sendIfDecided(shutdownCalls().order(deadlineMs, "operator", wallMs()));
+        cell.time.after(500 * SimCell.MILLI, () -> watchShutdown(new SimShutdownBySsh(recovery, cell)));
+    }
+
+    /** The command ends with its coordinator. */
+    private void watchShutdown(SimShutdownBySsh ssh) {
+        if (isAlive) {
+            CellStop now = shutdownCalls().show();
+            ssh.follow(now);
+            boolean isOver = List.of("cancelled", "powering-off", "off").contains(now.state())
+                    || now.running().isEmpty();
+            if (!isOver) {
+                cell.time.after(500 * SimCell.MILLI, () -> watchShutdown(ssh));
+            } else {
+                ssh.follow(now);
+            }
+        }
     }
 
     /** As {@code qf cell shutdown --cancel}. */
@@ -201,6 +217,10 @@ public final class SimPlanner {
 
     private long wallMs() {
         return cell.time.nowNs() / SimCell.MILLI;
+    }
+
+    boolean isAlive() {
+        return isAlive;
     }
 
     CellView view() {
@@ -236,7 +256,7 @@ public final class SimPlanner {
             }
         };
         Consumer<String> failed = why -> planner.jobs().unreported(host.id, why, gate.nowNs());
-        recovery.agent(host).call(gate.place, RecoveryCalls.POLL, poll, RecoveryCalls.Report.class, answered, failed);
+        recovery.agent(host).call(gate.place, RecoveryCalls.POLL, poll, answered, failed);
     }
 
     private void stepSoon() {
@@ -270,29 +290,22 @@ public final class SimPlanner {
         } else if (command instanceof RecoveryCommand.CancelRequest cancel) {
             gate.cancel(cancel.id());
         } else if (command instanceof RecoveryCommand.StartVm start) {
-            call(start.agent(), RecoveryCalls.START, start.order(), RecoveryCalls.Receipt.class, receipt -> {
+            call(start.agent(), RecoveryCalls.START, start.order(), receipt -> {
                 if (receipt.accepted()) {
                     planner.accepted(start.order().permit(), gate.nowNs());
                 }
             });
         } else if (command instanceof RecoveryCommand.MigrateVm move) {
-            if (isEvacuation(move)) {
+            if (isEvacuation(move) && !cell.disks.mayMigrateBeforeReset(cell.host(move.agent()))) {
                 recovery.hardware.checkMove(
                         cell.host(move.agent()),
                         cell.host(move.order().destination()),
                         move.order().vm());
             }
             tell(move.agent(), RecoveryCalls.MIGRATE, move.order());
-        } else if (command instanceof RecoveryCommand.ProceedWithShutdown proceed) {
-            tell(proceed.agent(), RecoveryCalls.PROCEED, new RecoveryCalls.Shutdown(false, false));
-        } else if (command instanceof RecoveryCommand.StopGuest guest) {
-            send(guest.order());
-        } else if (command instanceof RecoveryCommand.ShutDownCell relayed) {
-            send(relayed.agent(), relayed.order());
-        } else if (command instanceof RecoveryCommand.Inquire ask) {
-            tell(ask.agent(), InventoryCalls.INQUIRE, ask.inquiry());
-        } else if (command instanceof RecoveryCommand.ShareIntents share) {
-            tell(share.agent(), IntentBook.SHARE, share.intents());
+        } else if (command instanceof RecoveryCommand.Accept accept) {
+            SimHost host = cell.host(accept.agent());
+            cell.network.call(gate.place, host.index, () -> cell.disks.of(host).accepted(accept.destinations()));
         } else if (command instanceof RecoveryCommand.EditCatalog change) {
             edit(change.edit());
         } else if (command instanceof RecoveryCommand.ForgetRun down) {
@@ -302,8 +315,8 @@ public final class SimPlanner {
                             host,
                             RecoveryCalls.EDIT,
                             new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, down.run())));
-        } else if (command instanceof RecoveryCommand.ResetGuest reset) {
-            tell(reset.agent(), RecoveryCalls.RESET, reset.run());
+        } else if (command instanceof RecoveryCommand.Tell<?> order) {
+            tell(order);
         } else if (command instanceof RecoveryCommand.DropPermit drop) {
             end(drop.agent(), drop.permit(), false);
         } else if (command instanceof RecoveryCommand.EndReservation failed) {
@@ -317,12 +330,16 @@ public final class SimPlanner {
                 && !planner.catalog().isDrained(move.agent())
                 && !recovery.draining.contains(move.agent())
                 && planner.returns().stream()
-                        .noneMatch(back -> back.state() == ReturnOutlook.State.RETURNING
+                        .noneMatch(back -> back.state() == ReturnStatus.State.RETURNING
                                 && back.entry().vm().equals(move.order().vm()));
     }
 
-    private void tell(HostId host, String path, Record order) {
-        call(host, path, order, RecoveryCalls.Receipt.class, receipt -> {});
+    private <Q extends Record> void tell(RecoveryCommand.Tell<Q> command) {
+        tell(command.agent(), command.endpoint(), command.order());
+    }
+
+    private <Q extends Record> void tell(HostId host, AgentEndpoint<Q, RecoveryCalls.Receipt> endpoint, Q order) {
+        call(host, endpoint, order, receipt -> {});
     }
 
     private void end(HostId agent, long permit, boolean idle) {
@@ -330,7 +347,8 @@ public final class SimPlanner {
                 gate.place, cell.host(agent), id -> new RequestObservation.EndAsked(id, permit, idle), reply -> {});
     }
 
-    private <T extends Record> void call(HostId id, String path, Record request, Class<T> type, Consumer<T> answered) {
-        recovery.agent(cell.host(id)).call(gate.place, path, request, type, answered);
+    private <Q extends Record, T extends Record> void call(
+            HostId id, AgentEndpoint<Q, T> endpoint, Q request, Consumer<T> answered) {
+        recovery.agent(cell.host(id)).call(gate.place, endpoint, request, answered);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.MigrationStep;
-import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
+import io.quorumfence.agent.vm.core.migration.MigrationStep;
+import io.quorumfence.agent.vm.host.port.Hypervisor.MigrationJob;
 
 /**
  * How qemu sends one guest's memory with auto-converge: all of it in the first pass, and then what the guest has

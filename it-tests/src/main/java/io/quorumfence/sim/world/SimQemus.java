@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.step.HostCommand;
+import io.quorumfence.agent.vm.core.step.HostCommand;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.GuestStates.Qemu;
 import java.util.HashMap;
@@ -56,10 +56,12 @@ public final class SimQemus {
         });
         process.answer(
                 HostCommand.TryDefinitions.class,
-                it -> it.definitions().stream()
-                        .filter(xml -> refused.containsKey(host)
-                                && recovery.images.read(xml).vm().equals(refused.get(host)))
-                        .collect(Collectors.toMap(xml -> xml, xml -> "no such video model")));
+                it -> new HostCommand.Tried(
+                        it.definitions().stream()
+                                .filter(xml -> refused.containsKey(host)
+                                        && recovery.images.read(xml).vm().equals(refused.get(host)))
+                                .collect(Collectors.toMap(xml -> xml, xml -> "no such video model")),
+                        Map.of()));
     }
 
     boolean isAwaited(VmId vm) {

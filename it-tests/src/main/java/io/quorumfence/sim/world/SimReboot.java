@@ -1,18 +1,18 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.coordinator.api.RecoveryViews;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.CoordinatorCensus;
-import io.quorumfence.coordinator.core.condition.CellConditions;
-import io.quorumfence.coordinator.core.condition.CellPicture;
-import io.quorumfence.coordinator.core.reboot.HostReboot;
-import io.quorumfence.coordinator.core.reboot.HostReboot.Action;
-import io.quorumfence.coordinator.core.reboot.HostReboot.Step;
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.reboot.RebootSight;
-import io.quorumfence.coordinator.core.reboot.RebootStage;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.reboot.core.HostReboot;
+import io.quorumfence.coordinator.reboot.core.HostReboot.Action;
+import io.quorumfence.coordinator.reboot.core.HostReboot.Step;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
+import io.quorumfence.coordinator.reboot.core.RebootStage;
+import io.quorumfence.coordinator.reboot.core.RebootView;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.recovery.core.Risks;
+import io.quorumfence.coordinator.status.core.CellConditions;
+import io.quorumfence.coordinator.status.core.CellPicture;
+import io.quorumfence.coordinator.status.core.CoordinatorCensus;
 import io.quorumfence.model.HostId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +65,7 @@ public final class SimReboot {
         Map<String, RebootStage> stages = new HashMap<>();
         cell.hosts().stream().filter(host -> host.up).forEach(host -> stages.put(host.id.value(), stage(host)));
         running++;
-        take(round.remaining(stages, sight(), ""), round);
+        take(round.remaining(stages, view(), ""), round);
     }
 
     public void interrupt() {
@@ -77,15 +77,15 @@ public final class SimReboot {
         return running > 0;
     }
 
-    public RebootSight sight() {
+    public RebootView view() {
         Planner planner = coordinator.planner();
         CellView view = coordinator.view();
         CellPicture picture =
                 conditions.next(view, Optional.of(planner), Risks.NONE, new CoordinatorCensus(List.of()), List.of());
-        return new RebootSight(
+        return new RebootView(
                 picture.status(),
                 List.copyOf(picture.vms().values()),
-                RecoveryViews.cell(view, planner, planner.outlooks()));
+                RecoveryViews.cell(view, planner, planner.statuses()));
     }
 
     private void take(List<String> order, RebootRound round) {
@@ -98,7 +98,7 @@ public final class SimReboot {
     }
 
     private void step(SimHost host, HostReboot core, Runnable next) {
-        Step step = core.step(Optional.of(sight()), stage(host), cell.time.nowNs());
+        Step step = core.step(Optional.of(view()), stage(host), cell.time.nowNs());
         String line = host.id + " " + step.action() + " " + step.text();
         if (steps.isEmpty() || !steps.get(steps.size() - 1).equals(line)) {
             steps.add(line);

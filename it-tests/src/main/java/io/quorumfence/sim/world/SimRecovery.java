@@ -1,8 +1,8 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.VmLookup;
-import io.quorumfence.agent.recovery.core.step.HostInput;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.agent.vm.core.VmLookup;
+import io.quorumfence.agent.vm.core.step.HostInput;
+import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
@@ -96,18 +96,26 @@ public final class SimRecovery {
         return planner;
     }
 
+    public List<SimPlanner> livingCoordinators() {
+        return planners.stream().filter(SimPlanner::isAlive).toList();
+    }
+
     /** What {@code qf recovery} shows for the VM, if possible through a coordinator that knows the cell. */
-    public String outlook(VmId vm) {
+    public String status(VmId vm) {
         return planners.stream()
                 .sorted(Comparator.comparing(one -> !one.planner().isCurrent()))
-                .flatMap(planner -> planner.outlook(vm).stream())
+                .flatMap(planner -> planner.status(vm).stream())
                 .findFirst()
                 .orElse(NOT_LISTED);
     }
 
     /** Why recovery leaves a VM down that its owner did not stop. */
     public Optional<Limit> obstacle(VmId vm, List<SimHost> destinations) {
-        return new RecoveryObstacles(cell, this, vm, destinations).find(outlook(vm));
+        return new RecoveryObstacles(cell, this, vm, destinations).find(status(vm));
+    }
+
+    public SimWriters writers(SimHost host) {
+        return agent(host).writers;
     }
 
     public SimDomains domains(SimHost host) {
@@ -149,7 +157,7 @@ public final class SimRecovery {
 
     /** As {@code qf vm define --force}, with this definition or else the catalog's. */
     public void choose(SimHost host, VmId vm, Optional<VmSpec> spec) {
-        agent(host).call(VmLookup.PATH, new VmLookup.Request(vm.toString()), answer -> {
+        agent(host).call(VmLookup.FIND, new VmLookup.Request(vm.toString()), answer -> {
             VmLookup found = (VmLookup) answer;
             VmSpec chosen = spec.orElseGet(
                     () -> images.read(found.matches().get(0).definition().persistent()));
@@ -167,7 +175,7 @@ public final class SimRecovery {
     public void force(SimHost through, VmId vm) {
         agent(through).awake().ifPresent(process -> {
             RecoveryCalls.Run run =
-                    new RecoveryCalls.Run(vm, process.core.catalog().entries().lastRun(vm));
+                    new RecoveryCalls.Run(vm, process.core.catalog.entries().lastRun(vm));
             process.call(
                     RecoveryCalls.EDIT, new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null), any -> {});
         });
@@ -220,12 +228,12 @@ public final class SimRecovery {
 
     /** Until the host's agent restarts. */
     public void keepTombstones(SimHost host, int count) {
-        Fields.set(agent(host).present().orElseThrow().core.catalog(), "tombstones", count);
+        Fields.set(agent(host).present().orElseThrow().core.catalog, "tombstones", count);
     }
 
     /** Of the host's running agent, for reading only. */
     public Catalog catalog(SimHost host) {
-        return agent(host).present().orElseThrow().core.catalog().entries();
+        return agent(host).present().orElseThrow().core.catalog.entries();
     }
 
     public boolean isStarting(SimHost host, VmId vm) {
@@ -265,7 +273,7 @@ public final class SimRecovery {
     public int failures(SimHost host, VmId vm, VmFailure.Kind kind) {
         return agent(host)
                 .awake()
-                .flatMap(running -> running.core.catalog().entries().vm(vm))
+                .flatMap(running -> running.core.catalog.entries().vm(vm))
                 .map(entry -> entry.failuresOn(host.id, kind))
                 .orElse(0);
     }

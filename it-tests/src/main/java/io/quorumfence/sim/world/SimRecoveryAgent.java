@@ -1,8 +1,9 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.step.HostCommand;
-import io.quorumfence.agent.recovery.core.step.HostInput;
-import io.quorumfence.agent.recovery.host.Handover;
+import io.quorumfence.agent.vm.core.step.HostCommand;
+import io.quorumfence.agent.vm.core.step.HostInput;
+import io.quorumfence.agent.vm.host.port.Handover;
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.VmId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ final class SimRecoveryAgent {
     final Map<VmId, SimMigrations.Note> migrationNotes = new TreeMap<>();
     final Map<Handover.Mark, Handover> handovers = new LinkedHashMap<>();
     final SimJobs jobs = new SimJobs();
+    final SimWriters writers;
     boolean areFeedsStalled;
     /** The catalog's files on the host's disk, by name. */
     final Map<String, Record> files = new TreeMap<>();
@@ -29,6 +31,7 @@ final class SimRecoveryAgent {
     SimRecoveryAgent(SimHost host, SimRecovery recovery) {
         this.host = host;
         this.recovery = recovery;
+        writers = new SimWriters(host, recovery);
     }
 
     /** The present process, which may be paused. A new one begins with what the disk holds. */
@@ -42,6 +45,7 @@ final class SimRecoveryAgent {
             serveFiles(fresh);
             fresh.tell(new HostInput.Started());
             fresh.tell(new HostInput.HealthWanted(true));
+            writers.serve(fresh);
         }
         return Optional.of(process);
     }
@@ -83,27 +87,31 @@ final class SimRecoveryAgent {
     }
 
     /** A call of {@code qf} on the host itself. */
-    void call(String path, Record request, HostInput.Caller<Record> caller) {
-        tell(new HostInput.Called(path, request, caller));
+    <Q extends Record> void call(AgentEndpoint<Q, ?> endpoint, Q request, HostInput.Caller<Record> caller) {
+        tell(new HostInput.Called(endpoint.path(), request, caller));
     }
 
     /** A call from a peer or a coordinator. It is lost if the agent does not answer at once. */
-    <T extends Record> void call(int from, String path, Record request, Class<T> type, Consumer<T> answered) {
-        call(from, path, request, type, answered, why -> {
+    <Q extends Record, T extends Record> void call(
+            int from, AgentEndpoint<Q, T> endpoint, Q request, Consumer<T> answered) {
+        call(from, endpoint, request, answered, why -> {
             throw new IllegalStateException(why);
         });
     }
 
-    <T extends Record> void call(
-            int from, String path, Record request, Class<T> type, Consumer<T> answered, Consumer<String> failed) {
+    <Q extends Record, T extends Record> void call(
+            int from, AgentEndpoint<Q, T> endpoint, Q request, Consumer<T> answered, Consumer<String> failed) {
         SimNetwork network = host.cell.network;
         network.call(
                 from,
                 host.index,
-                () -> call(path, request, new HostInput.Caller<>() {
+                () -> call(endpoint, request, new HostInput.Caller<>() {
                     @Override
                     public void answer(Record answer) {
-                        network.answer(host.index, from, () -> answered.accept(type.cast(answer)));
+                        network.answer(
+                                host.index,
+                                from,
+                                () -> answered.accept(endpoint.answer().cast(answer)));
                     }
 
                     @Override

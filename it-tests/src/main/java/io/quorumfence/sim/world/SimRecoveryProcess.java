@@ -1,14 +1,13 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.SwitchReport;
-import io.quorumfence.agent.recovery.core.RecoveryCore;
-import io.quorumfence.agent.recovery.core.Scan;
-import io.quorumfence.agent.recovery.core.step.Call;
-import io.quorumfence.agent.recovery.core.step.HostCommand;
-import io.quorumfence.agent.recovery.core.step.HostInput;
-import io.quorumfence.agent.recovery.core.step.HostRecovery;
+import io.quorumfence.agent.fencing.core.CoreView;
+import io.quorumfence.agent.vm.core.RecoveryCore;
+import io.quorumfence.agent.vm.core.catalog.Scan;
+import io.quorumfence.agent.vm.core.step.Call;
+import io.quorumfence.agent.vm.core.step.HostCommand;
+import io.quorumfence.agent.vm.core.step.HostInput;
+import io.quorumfence.agent.vm.core.step.HostRecovery;
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.HostId;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Steps the production recovery of one agent process, and hands its commands to the simulated host. */
 final class SimRecoveryProcess {
@@ -115,8 +113,8 @@ final class SimRecoveryProcess {
     }
 
     /** Sends a request as the agent's API does. */
-    void call(String path, Record request, HostInput.Caller<Record> caller) {
-        tell(new HostInput.Called(path, request, caller));
+    <Q extends Record> void call(AgentEndpoint<Q, ?> endpoint, Q request, HostInput.Caller<Record> caller) {
+        tell(new HostInput.Called(endpoint.path(), request, caller));
     }
 
     /** Runs in this process only, and later if it is paused. */
@@ -147,16 +145,14 @@ final class SimRecoveryProcess {
     }
 
     Scan.Cell view() {
-        AgentState state = Objects.requireNonNull(host.agent.state());
+        CoreView view = CoreView.of(Objects.requireNonNull(host.agent.state()));
         return new Scan.Cell(
-                AgentFacts.known(state),
-                host.config.hosts().stream()
-                        .filter(peer -> AgentFacts.isSuspect(state, peer))
-                        .collect(Collectors.toSet()),
-                AgentFacts.hookEnforces(state),
-                AgentFacts.unstartedPermits(state),
-                AgentFacts.presentVms(state),
-                AgentFacts.isAnyArmed(state),
-                SwitchReport.order(state).disabled());
+                view.known(),
+                view.suspects(),
+                view.hookEnforces(),
+                view.unstartedPermits(),
+                view.vms().present(),
+                view.isAnyArmed(),
+                view.cellSwitch().order().disabled());
     }
 }

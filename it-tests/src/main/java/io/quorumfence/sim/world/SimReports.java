@@ -1,23 +1,23 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.coordinator.core.CoordinatorCensus;
-import io.quorumfence.coordinator.core.condition.CellConditions;
-import io.quorumfence.coordinator.core.condition.CellPicture;
-import io.quorumfence.coordinator.core.notify.CellReport;
-import io.quorumfence.coordinator.core.notify.Notifier;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.recovery.Risks;
-import io.quorumfence.coordinator.live.CellChanges;
-import io.quorumfence.coordinator.live.IncidentSummaries;
-import io.quorumfence.coordinator.live.VmStories;
-import io.quorumfence.coordinator.store.EventLog;
-import io.quorumfence.coordinator.view.CellStatus;
-import io.quorumfence.coordinator.view.Event;
-import io.quorumfence.coordinator.view.IncidentSummary;
-import io.quorumfence.coordinator.view.Notice;
-import io.quorumfence.coordinator.view.Observation;
-import io.quorumfence.coordinator.view.RebootState;
-import io.quorumfence.coordinator.view.VmStory;
+import io.quorumfence.coordinator.history.core.CellEvent;
+import io.quorumfence.coordinator.notify.core.CellReport;
+import io.quorumfence.coordinator.notify.core.Notifier;
+import io.quorumfence.coordinator.protocol.CellStatus;
+import io.quorumfence.coordinator.protocol.Event;
+import io.quorumfence.coordinator.protocol.IncidentSummary;
+import io.quorumfence.coordinator.protocol.Notice;
+import io.quorumfence.coordinator.protocol.Observation;
+import io.quorumfence.coordinator.protocol.RebootState;
+import io.quorumfence.coordinator.protocol.VmStory;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.recovery.core.Risks;
+import io.quorumfence.coordinator.status.CellChanges;
+import io.quorumfence.coordinator.status.IncidentSummaries;
+import io.quorumfence.coordinator.status.VmStories;
+import io.quorumfence.coordinator.status.core.CellConditions;
+import io.quorumfence.coordinator.status.core.CellPicture;
+import io.quorumfence.coordinator.status.core.CoordinatorCensus;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Severity;
 import java.time.Duration;
@@ -73,7 +73,7 @@ public final class SimReports {
 
     /** As {@code qf cell reboot} does. */
     public void report(RebootState state, SimHost host, String text) {
-        history.add(0, stored(new EventLog.Event(state.word(), host.id, text)));
+        history.add(0, stored(new CellEvent(state.word(), host.id, text)));
     }
 
     public long wallMs() {
@@ -108,7 +108,7 @@ public final class SimReports {
         CellPicture now = conditions.next(
                 coordinator.view(),
                 Optional.of(planner),
-                Risks.of(planner.survives(), planner.outlooks()),
+                Risks.of(planner.survives(), planner.statuses()),
                 new CoordinatorCensus(List.of()),
                 List.of());
         changes.next(now, conditions.changes()).forEach(event -> history.add(0, stored(event)));
@@ -123,7 +123,7 @@ public final class SimReports {
         return now;
     }
 
-    private Event stored(EventLog.Event event) {
+    private Event stored(CellEvent event) {
         List<Observation> evidence = event.evidence().stream()
                 .map(seen -> new Observation(seen.who(), seen.host().value(), seen.saw(), seen.plane(), seen.ageMs()))
                 .toList();

@@ -1,7 +1,7 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.coordinator.core.StartQuestion;
-import io.quorumfence.coordinator.core.Verdict;
+import io.quorumfence.coordinator.cell.core.StartQuestion;
+import io.quorumfence.coordinator.gate.core.Verdict;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;

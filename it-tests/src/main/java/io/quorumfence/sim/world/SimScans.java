@@ -1,10 +1,10 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.RecoveryCore;
-import io.quorumfence.agent.recovery.core.Scan;
-import io.quorumfence.agent.recovery.core.step.HostCommand;
-import io.quorumfence.agent.recovery.host.Definition;
-import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.vm.core.RecoveryCore;
+import io.quorumfence.agent.vm.core.catalog.Scan;
+import io.quorumfence.agent.vm.core.step.HostCommand;
+import io.quorumfence.agent.vm.host.port.Definition;
+import io.quorumfence.agent.vm.host.port.Hypervisor;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -66,12 +66,12 @@ final class SimScans {
         return new Scan(scan.begunNs(), scan.cell(), listing.active(), listing.stored(), described, ended);
     }
 
-    Map<String, Part.Sight> sights(List<Part> parts) {
-        Map<String, Part.Sight> sights = new HashMap<>();
+    Map<String, Part.View> views(List<Part> parts) {
+        Map<String, Part.View> views = new HashMap<>();
         boolean hasOtherExport = domains.otherExportNs <= host.cell.time.nowNs();
         parts.forEach(part ->
-                sights.put(part.need(), SimImages.sight(part, hasOtherExport).with(Map.copyOf(domains.facts))));
-        return sights;
+                views.put(part.need(), SimImages.view(part, hasOtherExport).with(Map.copyOf(domains.facts))));
+        return views;
     }
 
     private Scan.Described describe(VmSpec spec, List<Machine.Leftover> leftovers) {
@@ -97,7 +97,7 @@ final class SimScans {
                         domains.hasJob(vm) ? "a block job" : "",
                         Set.of(),
                         domains.files(vm)),
-                sights(parts),
+                views(parts),
                 leftovers);
     }
 

@@ -71,16 +71,16 @@ public final class SimSsh {
 
     private void onTarget(
             SimHost from, SimHost target, LocalCommand.FenceBySsh command, BiConsumer<SshVerdict, Set<VmId>> answer) {
-        Incarnation life = command.life();
+        Incarnation incarnation = command.life();
         FenceToken token = command.token();
-        if (isNotMeant(target, life, token, answer)) {
+        if (isNotMeant(target, incarnation, token, answer)) {
             return;
         }
-        target.tmpfs.fence(life.counter(), token);
-        target.note("a sibling's shell puts its barrier on life " + life.counter());
+        target.tmpfs.fence(incarnation.counter(), token);
+        target.note("a sibling's shell puts its barrier on life " + incarnation.counter());
         target.after(cell.upTo(1_000 * SimCell.MILLI), () -> {
             // The helper lists, looks at the incarnation once more, and kills what it has listed.
-            if (isNotMeant(target, life, token, answer)) {
+            if (isNotMeant(target, incarnation, token, answer)) {
                 return;
             }
             cell.oracle.shellKills(from, target);
@@ -113,10 +113,10 @@ public final class SimSsh {
                 && !ways.contains(List.of(from.id, target.id));
     }
 
-    /** Another life, or a claim that this one knows as taken back. */
+    /** Another incarnation, or a claim that this one knows as taken back. */
     private boolean isNotMeant(
-            SimHost target, Incarnation life, FenceToken token, BiConsumer<SshVerdict, Set<VmId>> answer) {
-        if (!life.equals(target.tmpfs.life)) {
+            SimHost target, Incarnation incarnation, FenceToken token, BiConsumer<SshVerdict, Set<VmId>> answer) {
+        if (!incarnation.equals(target.tmpfs.incarnation)) {
             back(answer, SshVerdict.AMBIGUOUS, Set.of());
             return true;
         }

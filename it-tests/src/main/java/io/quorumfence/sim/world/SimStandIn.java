@@ -1,12 +1,12 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.host.StartBarriers;
+import io.quorumfence.agent.fencing.core.host.StartBarriers;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.LeaseHandover;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.Promise;
-import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand.ListUnusedPermits;
 import io.quorumfence.model.command.PeerCommand;
@@ -41,19 +41,19 @@ public final class SimStandIn {
     /** The next agent reads no notes, as where the two cannot share the port. */
     public boolean nextAgentReadsNoNotes;
 
-    /** It gives no opinion or promise, as if its brief forbade that. */
+    /** It gives no opinion or promise, as if its handover forbade that. */
     public boolean withholdsVote;
     /** Agents that it has killed. */
     public int kills;
 
     private boolean agentIsOlder;
     private boolean tripwireIntact;
-    private @Nullable StandInBrief brief;
+    private @Nullable LeaseHandover handover;
     private @Nullable StandInCodec briefs;
     private @Nullable StandInCore core;
     private @Nullable DatagramCodec datagrams;
-    private boolean isBriefNew;
-    /** The brief as the stand-in has changed it; null if it has not. */
+    private boolean isHandoverNew;
+    /** The handover as the stand-in has changed it; null if it has not. */
     private byte @Nullable [] amended;
 
     private boolean agentBegan;
@@ -125,10 +125,18 @@ public final class SimStandIn {
         }
     }
 
+    void systemdStartsAgent() {
+        if (isAgentStartable) {
+            isAgentStartable = false;
+            host.note("systemd starts the agent");
+            host.after(RESTART_NS, host.agent::start);
+        }
+    }
+
     /** Its process ends, and systemd starts another. */
     public void restart() {
         core = null;
-        isBriefNew = true;
+        isHandoverNew = true;
     }
 
     void agentTicked() {
@@ -144,7 +152,7 @@ public final class SimStandIn {
         return found;
     }
 
-    void briefed(Optional<StandInBrief> next) {
+    void briefed(Optional<LeaseHandover> next) {
         if (!agentIsOlder) {
             leave(next.orElse(null));
         }
@@ -154,10 +162,10 @@ public final class SimStandIn {
         unused = shared ? next : StandInCore.NO_LIST;
     }
 
-    private void leave(@Nullable StandInBrief next) {
-        brief = next;
+    private void leave(@Nullable LeaseHandover next) {
+        handover = next;
         briefs = next == null ? null : new StandInCodec(host.config, KEYS, 1, address -> NOTHING);
-        isBriefNew = true;
+        isHandoverNew = true;
         amended = null;
         mayVote = next != null && next.votes() && shared;
         isAgentStopped = false;
@@ -214,7 +222,7 @@ public final class SimStandIn {
             notes.spoke(orders.leaseEndNs(), host.nowNs());
         }
         if (orders.search()) {
-            emptyNs = host.vms.isEmpty() ? host.nowNs() : 0;
+            emptyNs = host.vms.isEmpty() && !host.tmpfs.isShutDownBySsh ? host.nowNs() : 0;
         }
         if (orders.giveUp() != 0) {
             host.tmpfs.bar(new VmId(new UUID(StartBarriers.PERMIT_MARKER, orders.giveUp())));
@@ -230,10 +238,8 @@ public final class SimStandIn {
         if (speaking && datagram.length == 0) {
             watchList.tick(peers, orders.round());
         }
-        if (orders.summon() && isAgentStartable) {
-            isAgentStartable = false;
-            host.note("stand-in has the agent started");
-            host.after(RESTART_NS, host.agent::start);
+        if (orders.summon()) {
+            systemdStartsAgent();
         }
         if (orders.kill() > 0 && killedProcess != host.agent.lockHolder()) {
             killedProcess = host.agent.lockHolder();
@@ -252,7 +258,7 @@ public final class SimStandIn {
         host.tmpfs.promises = Stream.concat(host.tmpfs.promises.stream(), Stream.of(promise))
                 .distinct()
                 .toList();
-        amended = rule.copyBrief();
+        amended = rule.copyHandover();
     }
 
     private void send(StandInCore rule, StandInCore.Orders orders, PlaneId plane) {
@@ -291,10 +297,10 @@ public final class SimStandIn {
 
     private StandInCore follow() {
         core = core == null ? new StandInCore() : core;
-        if (isBriefNew) {
-            isBriefNew = false;
-            byte[] written = brief == null || briefs == null ? NOTHING : briefs.encode(brief);
-            core.brief(Objects.requireNonNullElse(amended, written));
+        if (isHandoverNew) {
+            isHandoverNew = false;
+            byte[] written = handover == null || briefs == null ? NOTHING : briefs.encode(handover);
+            core.handOver(Objects.requireNonNullElse(amended, written));
             peers = briefs == null
                     ? List.of()
                     : briefs.peers().stream().map(member -> member.host()).toList();

@@ -1,9 +1,8 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.GuestStops;
-import io.quorumfence.agent.recovery.core.ShutdownBinding;
-import io.quorumfence.agent.recovery.core.step.HostCommand;
-import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.vm.core.shutdown.ShutdownBinding;
+import io.quorumfence.agent.vm.core.step.HostCommand;
+import io.quorumfence.agent.vm.host.port.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.HashMap;
@@ -61,16 +60,15 @@ public final class SimStops {
             if (!host.vms.libvirtHangs) {
                 carryOut(
                         host,
-                        it.step(),
+                        it,
                         saved(host).guests().stream()
-                                .anyMatch(stop ->
-                                        stop.order().vm().equals(it.step().vm())
-                                                && stop.order().plan() == null));
+                                .anyMatch(stop -> stop.order().vm().equals(it.vm())
+                                        && stop.order().plan() == null));
             }
         });
     }
 
-    private void carryOut(SimHost host, GuestStops.Step step, boolean byOwner) {
+    void carryOut(SimHost host, HostCommand.StopGuest step, boolean byOwner) {
         VmId vm = step.vm();
         host.note(step.toString());
         if (byOwner
@@ -98,7 +96,7 @@ public final class SimStops {
         }
     }
 
-    private void end(SimHost host, GuestStops.Step step, boolean byOwner) {
+    private void end(SimHost host, HostCommand.StopGuest step, boolean byOwner) {
         if (host.vms.isRunning(step.vm()) && host.vms.domainId(step.vm()) == step.id()) {
             endedNs.put(step.vm(), host.cell.time.nowNs());
             if (byOwner) {

@@ -185,7 +185,7 @@ public final class SimStorage {
         }
     }
 
-    /** It comes back as it was (rule 19). What a host was told has landed, and is gone, its lane finds out. */
+    /** It comes back as it was (rule 19). What a host was told has landed, and is gone, its worker finds out. */
     public void goBack(Image before) {
         old = true;
         cell.trace.note(cell.time.nowNs(), "### " + id + " comes back as it was before");
@@ -200,7 +200,7 @@ public final class SimStorage {
         mail.putAll(before.mail());
         ballots.putAll(before.ballots());
         asTheyStand = Map.of();
-        cell.hosts().forEach(host -> host.lanes.get(index).wentBack(losers.contains(host.id), ballot(host.id)));
+        cell.hosts().forEach(host -> host.workers.get(index).wentBack(losers.contains(host.id), ballot(host.id)));
     }
 
     /** The host's ballot block as it stands. */

@@ -1,7 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.BootFacts;
+import io.quorumfence.agent.fencing.core.BootFacts;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.step.Step;
 
@@ -9,5 +8,5 @@ import io.quorumfence.step.Step;
 public interface SimTap {
     default void started(SimHost host, BootFacts facts) {}
 
-    void stepped(SimHost host, Observation observation, long nowNs, Step<AgentState> step);
+    void stepped(SimHost host, Observation observation, long nowNs, Step step);
 }

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.BootFacts;
+import io.quorumfence.agent.fencing.core.BootFacts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What agents of one kernel boot leave to each other, to the start hook and to a sibling's shell. */
 public final class SimTmpfs {
-    public @Nullable Incarnation life;
+    public @Nullable Incarnation incarnation;
 
     public boolean joined;
 
@@ -43,10 +43,12 @@ public final class SimTmpfs {
     public final Set<VmId> barriers = new HashSet<>();
     /** Systemd is shutting the host down. */
     public boolean isShuttingDown;
+    /** The unit of shutdown-host.sh runs, and has masked the agent's. */
+    boolean isShutDownBySsh;
 
     /** Writes of records, incarnations and barriers fail. */
     public boolean isFull;
-    /** VMs admitted by a redeemed permit, with the life that redeemed it. */
+    /** VMs admitted by a redeemed permit, with the incarnation that redeemed it. */
     private final Map<VmId, Long> admitted = new HashMap<>();
 
     /** Libvirt asks nobody here, as where hook.mode is off: who was told yes starts his VM, whatever has come since. */
@@ -58,8 +60,8 @@ public final class SimTmpfs {
     long latched;
     long cleared;
     public long leaseEndNs = BootFacts.UNKNOWN_NS;
-    /** A sibling's shell put its barrier on this life, for this claim. */
-    private long fencedLife;
+    /** A sibling's shell put its barrier on this incarnation, for this claim. */
+    private long fencedIncarnation;
 
     private @Nullable FenceToken fencedFor;
 
@@ -68,15 +70,15 @@ public final class SimTmpfs {
     /** When libvirt was done with a VM, as the hook has noted it. */
     public final Map<VmId, Long> released = new java.util.TreeMap<>();
 
-    /** What an agent goes on with that begins: the keeper's page may know of a later life than the file. */
+    /** What an agent goes on with that begins: the keeper's page may know of a later incarnation than the file. */
     void find(UUID bootId, long joinedByKeeper) {
         boolean knowsBetter = kept != null && joinedByKeeper >= kept.counter();
-        life = knowsBetter ? new Incarnation(joinedByKeeper, bootId) : kept;
+        incarnation = knowsBetter ? new Incarnation(joinedByKeeper, bootId) : kept;
         joined = knowsBetter || isKeptJoined;
     }
 
     void fence(long counter, FenceToken token) {
-        fencedLife = counter;
+        fencedIncarnation = counter;
         fencedFor = token;
     }
 
@@ -100,14 +102,14 @@ public final class SimTmpfs {
                         .filter(claim -> claim.stage() == ClaimStage.WITHDRAWN || claim.stage() == ClaimStage.ABANDONED)
                         .isPresent();
         if (spent) {
-            fencedLife = 0;
+            fencedIncarnation = 0;
         }
     }
 
     public void admit(VmId vm) {
         barriers.remove(vm);
-        if (life != null) {
-            admitted.put(vm, life.counter());
+        if (incarnation != null) {
+            admitted.put(vm, incarnation.counter());
         }
     }
 
@@ -118,7 +120,9 @@ public final class SimTmpfs {
 
     /** What an enforcing host's hook looks at after the agent's yes: a sibling's shell may have come meanwhile. */
     boolean isShut(long latchedByKeeper) {
-        return life == null || Math.max(latched, latchedByKeeper) >= life.counter() || fencedLife >= life.counter();
+        return incarnation == null
+                || Math.max(latched, latchedByKeeper) >= incarnation.counter()
+                || fencedIncarnation >= incarnation.counter();
     }
 
     /** The start hook, the last thing before the exec: files and shared memory only, no agent is asked. */
@@ -126,16 +130,16 @@ public final class SimTmpfs {
         if (isUnhooked) {
             return admitted.remove(vm) != null;
         }
-        if (life == null || !joined || barriers.contains(vm)) {
+        if (incarnation == null || !joined || barriers.contains(vm)) {
             return false;
         }
-        long counter = life.counter();
-        boolean ended = Math.max(latched, latchedByKeeper) >= counter || fencedLife >= counter;
+        long counter = incarnation.counter();
+        boolean ended = Math.max(latched, latchedByKeeper) >= counter || fencedIncarnation >= counter;
         return !ended && admitted.getOrDefault(vm, 0L) == counter;
     }
 
     boolean isLatched(long latchedByKeeper) {
-        return life == null || Math.max(latched, latchedByKeeper) >= life.counter();
+        return incarnation == null || Math.max(latched, latchedByKeeper) >= incarnation.counter();
     }
 
     boolean ignores(VmId vm) {

@@ -1,7 +1,7 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.host.Handover;
-import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
+import io.quorumfence.agent.vm.host.port.Handover;
+import io.quorumfence.agent.vm.host.port.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;
 
 /** One migration that recovery has ordered: its qemu, its link, and what libvirt lets the agent do to it. */

@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.host.Handover;
+import io.quorumfence.agent.vm.host.port.Handover;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.observation.LocalObservation;
@@ -216,6 +216,10 @@ public final class SimVms {
         return arriving.containsKey(vm);
     }
 
+    boolean isStuck(VmId vm) {
+        return stuck.contains(vm);
+    }
+
     boolean isReceiving() {
         return !arriving.isEmpty();
     }
@@ -238,6 +242,14 @@ public final class SimVms {
         handedOver.add(vm);
         host.note("VM " + vm + " is handed over to " + to.id);
         events.migrated(vm, to);
+    }
+
+    /** libvirt has no answer from the destination, and resumes the guest here. */
+    void takeBack(VmId vm) {
+        if (handedOver.remove(vm)) {
+            host.note("VM " + vm + " is resumed here");
+            changed();
+        }
     }
 
     /** The process that has taken the guest in runs it. */

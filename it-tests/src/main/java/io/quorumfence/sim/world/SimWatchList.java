@@ -1,7 +1,7 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.core.AwayChanges;
-import io.quorumfence.agent.recovery.core.step.HostInput;
+import io.quorumfence.agent.vm.core.AwayChanges;
+import io.quorumfence.agent.vm.core.step.HostInput;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.command.PeerCommand;

@@ -13,7 +13,7 @@ public final class StandInCore {
     static final int TICK_MS = 100;
     private static final int DATAGRAM_BYTES = 1200;
     private static final int PERMITS = 32;
-    private static final int BRIEF_BYTES = 57_336;
+    private static final int HANDOVER_BYTES = 57_336;
     static final ListUnusedPermits NO_LIST = new ListUnusedPermits(0, List.of());
 
     private final Memory state = new Memory(StandInLibrary.stand_in_size());
@@ -35,7 +35,7 @@ public final class StandInCore {
             Remarks remarks,
             ListUnusedPermits unused) {}
 
-    /** What the last agent has left on the page beside its brief. */
+    /** What the last agent has left on the page beside its handover. */
     record Remarks(boolean agentBegan, boolean mayVote, boolean agentStopped) {
         static final Remarks NONE = new Remarks(false, false, false);
     }
@@ -63,7 +63,7 @@ public final class StandInCore {
         state.clear();
     }
 
-    void brief(byte[] text) {
+    void handOver(byte[] text) {
         StandInLibrary.stand_in_brief(state, text, text.length);
     }
 
@@ -107,8 +107,8 @@ public final class StandInCore {
                 told[14] != 0);
     }
 
-    byte[] copyBrief() {
-        byte[] text = new byte[BRIEF_BYTES];
+    byte[] copyHandover() {
+        byte[] text = new byte[HANDOVER_BYTES];
         return Arrays.copyOf(text, (int) StandInLibrary.stand_in_copy_brief(state, text));
     }
 

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the manual demands of a host's stand-in. It follows from the record that the host had when its
- * agent last finished a tick, whatever that agent wrote into the brief.
+ * agent last finished a tick, whatever that agent wrote into the handover.
  */
 final class StandInDuty {
     private final SimHost host;
 
-    private @Nullable Incarnation life;
+    private @Nullable Incarnation incarnation;
     private @Nullable CellRecord record;
     /** A new agent knows this record only if it has reached tmpfs. */
     private @Nullable CellRecord appliedBeforeStart;
@@ -36,21 +36,21 @@ final class StandInDuty {
     @SuppressWarnings("ReferenceEquality") // whether this process has applied any
     void agentTicked() {
         SimTmpfs files = host.tmpfs;
-        life = files.joined && !host.freezer.isMarked() ? files.life : null;
+        incarnation = files.joined && !host.freezer.isMarked() ? files.incarnation : null;
         record = files.applied == appliedBeforeStart ? files.record : files.applied;
     }
 
     boolean exists() {
-        return life != null
-                && life.equals(host.tmpfs.life)
-                && life.counter() > host.tmpfs.latched
+        return incarnation != null
+                && incarnation.equals(host.tmpfs.incarnation)
+                && incarnation.counter() > host.tmpfs.latched
                 && host.config.reaction().standIn()
                 && record != null
                 && record.counted().contains(host.id);
     }
 
     boolean isJoined() {
-        return life != null && record != null && record.isJoined(host.id, life);
+        return incarnation != null && record != null && record.isJoined(host.id, incarnation);
     }
 
     Optional<CellRecord> record() {

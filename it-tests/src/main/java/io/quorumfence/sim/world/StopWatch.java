@@ -66,7 +66,7 @@ public final class StopWatch {
         boolean mayStop;
 
         @Nullable
-        Incarnation life;
+        Incarnation incarnation;
 
         @Nullable
         Limit excuse;
@@ -143,8 +143,8 @@ public final class StopWatch {
         } else if (nowNs - c.excusedNs > cell.budgetNs() && !host.resetting) {
             c.excuse = null;
         }
-        if (host.holdsLease() && !Objects.equals(c.life, host.tmpfs.life)) {
-            c.life = host.tmpfs.life;
+        if (host.holdsLease() && !Objects.equals(c.incarnation, host.tmpfs.incarnation)) {
+            c.incarnation = host.tmpfs.incarnation;
             c.heldUntilNs = Sightings.NEVER;
             c.askedUntilNs = Sightings.NEVER;
             c.aloneUntilNs = Sightings.NEVER;

@@ -36,7 +36,7 @@ final class StormWatch {
         }
     }
 
-    /** The claim is proven by a rung that counts, and no operator has passed the guard for it. */
+    /** The claim is proven by a fencing method that counts, and no operator has passed the guard for it. */
     void fenced(Claim claim, SimHost suspect) {
         if (suspect.config.stormLimit() == 0 && !hurts(claim, suspect)) {
             return;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.lab.ground.Checkout;
+import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -52,7 +53,9 @@ class CommandTreeTest {
 
     @Test
     void helpAndCompletionCoverBothPackages() {
-        assertThat(qf(0, "help")).containsSubsequence("Daily", "status", "vms", "doctor", "record", "start-request");
+        assertThat(qf(0, "help")).containsSubsequence("Daily", "status", "vms", "doctor", "report");
+        assertThat(qf(0, "help")).doesNotContain("start-request", "  record", "  replay", "complete-names");
+        assertThat(commands()).contains("start-request", "record show", "replay");
         assertThat(qf(0, "cell", "--help"))
                 .contains("  apply", "  hold", "  reboot")
                 .doesNotContain("await");
@@ -80,8 +83,49 @@ class CommandTreeTest {
 
     @Test
     void aTypoGetsASuggestion() {
-        assertThat(qf(64, "staus")).contains("did you mean status?");
-        assertThat(qf(64, "cell", "aply")).contains("did you mean apply?");
+        Map.of(
+                        "staus", "status",
+                        "stauts", "status",
+                        "cell aply", "cell apply",
+                        "cell status", "status",
+                        "vm show web1", "explain vm",
+                        "vm strat web1", "vm start",
+                        "host list", "hosts",
+                        "migrate web1", "vm migrate")
+                .forEach((typed, meant) ->
+                        assertThat(qf(64, typed.split(" "))).contains("(did you mean qf " + meant + "?)"));
+    }
+
+    @Test
+    void noTypoGetsADestructiveSuggestion() {
+        for (String typed :
+                List.of("vm stpo", "vm shutdwon", "vm forgt", "stop", "host fnce", "host confirm", "cell restor")) {
+            assertThat(qf(64, typed.split(" "))).contains("there is no command").doesNotContain("did you mean");
+        }
+    }
+
+    @Test
+    void theErrorsOfTheAgentsCommandsAreJsonToo() {
+        String absent = agent + "/absent.yaml";
+        for (String words : List.of(
+                "cell apply " + absent + " -o json",
+                "--output=JSON config explain --config " + absent,
+                "config explain --json --config " + absent,
+                "-ojson record show --config " + absent,
+                "replay " + absent + " -o json",
+                "cell disable -o json --config " + absent,
+                "cell init " + absent + " -o json",
+                "doctor --often -o json")) {
+            StringWriter out = new StringWriter();
+            int exit = Qf.command(Map.of(), words.split(" "))
+                    .setOut(new PrintWriter(out))
+                    .setErr(new PrintWriter(new StringWriter()))
+                    .execute(words.split(" "));
+            JsonObject error = new JsonObject(out.toString()).getJsonObject("error");
+            assertThat(error).as("%s: %s", words, out).isNotNull();
+            assertThat(error.getInteger("exitCode")).isEqualTo(exit).isNotZero();
+            assertThat(error.getString("detail")).as(words).containsAnyOf("absent.yaml", "--often", "no JSON", "--why");
+        }
     }
 
     @Test

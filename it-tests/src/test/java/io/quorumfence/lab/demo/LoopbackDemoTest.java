@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The demonstration as {@code ./qf demo --loopback} plays it: real agents, lanes, keepers and coordinator. */
+/** The demonstration as {@code ./qf demo --loopback} plays it: real agents, workers, keepers and coordinator. */
 @Timeout(240)
 @Nightly
 class LoopbackDemoTest {

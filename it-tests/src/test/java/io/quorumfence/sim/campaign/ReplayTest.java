@@ -3,8 +3,7 @@ package io.quorumfence.sim.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.BootFacts;
+import io.quorumfence.agent.fencing.core.BootFacts;
 import io.quorumfence.agent.journal.Journal;
 import io.quorumfence.agent.journal.JournalAlarm;
 import io.quorumfence.agent.journal.JournalSpec;
@@ -58,7 +57,7 @@ class ReplayTest {
         }
 
         @Override
-        public void stepped(SimHost host, Observation observation, long nowNs, Step<AgentState> step) {
+        public void stepped(SimHost host, Observation observation, long nowNs, Step step) {
             Journal journal = journal(host);
             if (observation instanceof LocalObservation.Ticked) {
                 journal.tick(nowNs, 0);
@@ -66,7 +65,7 @@ class ReplayTest {
                 journal.observe(observation, nowNs, 0);
             }
             journal.append(step.events(), nowNs, 0);
-            journal.reached(step.next(), nowNs, 0);
+            journal.reached(Objects.requireNonNull(host.agent.state()), nowNs, 0);
             decided.computeIfAbsent(host.id.value(), id -> new ArrayList<>()).addAll(step.events());
             // The simulated cell is quicker than any disk; a production agent is not.
             while (Fields.get(journal, "queued", AtomicInteger.class).get() > backlogMax) {
@@ -94,7 +93,6 @@ class ReplayTest {
         SimCell cell =
                 new SimCell(SimCellTest.configs(3, 3, WatchdogKind.FIFO_LAB, SelfFenceAction.STOP_VMS), seed, false);
         cell.tap = tap;
-        cell.copying = true;
         cell.powerOnAll();
         cell.run(8_000);
         cell.host(0).adopt(new VmId(new UUID(7, 7)));

@@ -68,6 +68,14 @@ class MutantsTest {
     }
 
     @Test
+    @Nightly
+    void theDefaultCampaignFindsAGuestThatArrivesRunning() {
+        assertThat(MutantCore.judge(Mutants.named("guest-arrives-running").bySeeds(1_500), ROOT)
+                        .broken())
+                .startsWith("I1 seed");
+    }
+
+    @Test
     void everyMutantApplies() {
         assertAll(Mutants.all().stream().map(mutant -> () -> MutantCore.check(mutant, ROOT)));
     }

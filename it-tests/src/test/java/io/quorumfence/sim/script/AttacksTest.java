@@ -104,7 +104,7 @@ class AttacksTest {
     }
 
     @Test
-    void h8_aNewLifeWaitsForTheWritesOfTheLast() {
+    void h8_aNewIncarnationWaitsForTheWritesOfTheLast() {
         holds("H8");
     }
 
@@ -174,7 +174,7 @@ class AttacksTest {
     }
 
     @Test
-    void h18c_aLateKillMissesTheNextLife() {
+    void h18c_aLateKillMissesTheNextIncarnation() {
         holds("H18c");
     }
 

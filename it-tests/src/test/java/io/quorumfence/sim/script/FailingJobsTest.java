@@ -4,11 +4,12 @@ import static io.quorumfence.sim.script.RecoveryStage.VM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorumfence.agent.recovery.core.step.HostCommand;
-import io.quorumfence.coordinator.core.recovery.VmOutlook;
-import io.quorumfence.coordinator.view.Alert;
-import io.quorumfence.coordinator.view.Health;
+import io.quorumfence.agent.vm.core.step.HostCommand;
+import io.quorumfence.coordinator.protocol.Alert;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
 import io.quorumfence.model.RecurringJob;
+import io.quorumfence.model.message.Severity;
 import io.quorumfence.sim.world.SimJobs;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.SimReports;
@@ -171,7 +172,7 @@ class FailingJobsTest {
         reports = new SimReports(cell.stage.cell, cell.coordinator);
         spoilSaves(2);
         assertThat(planFor(1).destination()).isNull();
-        assertThat(cell.recovery.outlook(VM)).contains("at-risk", "h2 has a failing job", ERROR);
+        assertThat(cell.recovery.status(VM)).contains("at-risk", "h2 has a failing job", ERROR);
 
         cell.failOver();
         assertThat(cell.home()).isSameAs(cell.h(2));
@@ -198,7 +199,7 @@ class FailingJobsTest {
         return SimJobs.of(cell.recovery, cell.h(host));
     }
 
-    private VmOutlook planFor(int lost) {
+    private VmStatus planFor(int lost) {
         return cell.coordinator.planLoss(cell.h(lost)).get(0);
     }
 
@@ -207,7 +208,8 @@ class FailingJobsTest {
         cell.stage.await(MINUTE_MS, () -> reports.status().alerts().stream().anyMatch(namesCause));
         List<Alert> alerts = reports.status().alerts();
         assertThat(alerts).singleElement().matches(namesCause, cause);
-        assertThat(reports.status().verdict()).isEqualTo(Health.DEGRADED);
+        assertThat(reports.status().verdict())
+                .isEqualTo(alerts.get(0).severity() == Severity.CRITICAL ? Health.CRITICAL : Health.DEGRADED);
         return alerts.get(0);
     }
 

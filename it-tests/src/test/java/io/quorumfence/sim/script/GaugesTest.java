@@ -2,8 +2,8 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StorageId;
 import java.util.Objects;
@@ -18,16 +18,18 @@ class GaugesTest {
     }
 
     private double leaseRemaining(int host) {
-        return AgentFacts.leaseRemainingSeconds(state(host), stage.h(host).nowNs());
+        return CoreView.of(state(host)).lease().remainingSeconds(stage.h(host).nowNs());
     }
 
     private double leaseUsed(int host) {
-        return AgentFacts.leaseUsed(state(host), stage.h(host).nowNs());
+        return CoreView.of(state(host)).lease().used(stage.h(host).nowNs());
     }
 
     private double storageAge(int host) {
         StorageId storage = stage.h(host).config.storageIds().get(0);
-        return AgentFacts.storageAgeSeconds(state(host), storage, stage.h(host).nowNs());
+        return CoreView.of(state(host))
+                .storage(storage)
+                .ageSeconds(stage.h(host).nowNs());
     }
 
     @Test
@@ -35,9 +37,9 @@ class GaugesTest {
         assertThat(leaseRemaining(3)).isBetween(4.0, 6.1);
         assertThat(leaseUsed(3)).isLessThan(0.5);
         assertThat(storageAge(3)).isBetween(0.0, 1.5);
-        assertThat(AgentFacts.isArmed(state(3))).isTrue();
-        assertThat(AgentFacts.isWatchdogOpen(state(3))).isTrue();
-        assertThat(AgentFacts.suspects(state(1))).isZero();
+        assertThat(CoreView.of(state(3)).lease().isArmed()).isTrue();
+        assertThat(CoreView.of(state(3)).own().isWatchdogOpen()).isTrue();
+        assertThat(CoreView.of(state(1)).suspects().size()).isZero();
     }
 
     @Test
@@ -51,12 +53,13 @@ class GaugesTest {
 
     @Test
     void aLossOfPowerIsASuspectAndThenNewVersionsOfTheRecord() {
-        long before = AgentFacts.recordVersion(state(1));
+        long before = CoreView.of(state(1)).recordVersion();
         stage.powerOff(3);
-        assertThat(stage.await(4_000, () -> AgentFacts.suspects(state(1)) == 1)).isTrue();
-        assertThat(stage.await(20_000, () -> stage.isProven(3))).isTrue();
-        assertThat(stage.await(4_000, () -> AgentFacts.recordVersion(state(1)) >= before + 2))
+        assertThat(stage.await(4_000, () -> CoreView.of(state(1)).suspects().size() == 1))
                 .isTrue();
-        assertThat(AgentFacts.suspects(state(2))).isLessThanOrEqualTo(1);
+        assertThat(stage.await(20_000, () -> stage.isProven(3))).isTrue();
+        assertThat(stage.await(4_000, () -> CoreView.of(state(1)).recordVersion() >= before + 2))
+                .isTrue();
+        assertThat(CoreView.of(state(2)).suspects().size()).isLessThanOrEqualTo(1);
     }
 }

@@ -2,7 +2,7 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
@@ -80,9 +80,7 @@ class HookAnswersTest {
     }
 
     private List<HostId> fencedFor(int host) {
-        return AgentFacts.fencedMembers(
-                        Objects.requireNonNull(stage.h(host).agent.state()))
-                .stream()
+        return CoreView.of(Objects.requireNonNull(stage.h(host).agent.state())).fencedMembers().stream()
                 .map(Member::host)
                 .toList();
     }

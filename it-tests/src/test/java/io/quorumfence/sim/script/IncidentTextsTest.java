@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
-import io.quorumfence.coordinator.core.recovery.MoveEdits;
-import io.quorumfence.coordinator.view.Event;
-import io.quorumfence.coordinator.view.Health;
-import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.Incident;
-import io.quorumfence.coordinator.view.IncidentSummary;
+import io.quorumfence.coordinator.protocol.Event;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.protocol.HostState;
+import io.quorumfence.coordinator.protocol.Incident;
+import io.quorumfence.coordinator.protocol.IncidentSummary;
+import io.quorumfence.coordinator.recovery.core.plan.MoveEdits;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.SimReports;

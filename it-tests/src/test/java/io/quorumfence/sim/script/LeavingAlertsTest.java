@@ -2,7 +2,7 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.observation.RequestObservation;
@@ -71,8 +71,8 @@ class LeavingAlertsTest {
         cell.h(3).goDown();
         assertThat(cell.await(
                         10_000,
-                        () -> AgentFacts.isDown(
-                                Objects.requireNonNull(cell.h(3).agent.state()))))
+                        () -> CoreView.of(Objects.requireNonNull(cell.h(3).agent.state()))
+                                .isDown()))
                 .isTrue();
         cell.run(lingerMs);
         cell.powerOff(3);

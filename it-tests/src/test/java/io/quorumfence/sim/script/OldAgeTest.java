@@ -2,27 +2,27 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.recovery.core.HostCatalog;
-import io.quorumfence.agent.recovery.core.RecoveryCore;
-import io.quorumfence.agent.recovery.core.Scan;
-import io.quorumfence.agent.recovery.host.Definition;
-import io.quorumfence.agent.recovery.host.Hypervisor;
-import io.quorumfence.coordinator.core.AgentReport;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.CoordinatorCensus;
-import io.quorumfence.coordinator.core.GateObservation;
-import io.quorumfence.coordinator.core.GateState;
-import io.quorumfence.coordinator.core.StartGate;
-import io.quorumfence.coordinator.core.condition.CellConditions;
-import io.quorumfence.coordinator.core.condition.CellPicture;
-import io.quorumfence.coordinator.core.recovery.CellFacts;
-import io.quorumfence.coordinator.core.recovery.Planner;
-import io.quorumfence.coordinator.core.recovery.RecoverySettings;
-import io.quorumfence.coordinator.core.recovery.Risks;
-import io.quorumfence.coordinator.core.status.AgentStatus;
-import io.quorumfence.coordinator.core.status.OwnVms;
-import io.quorumfence.coordinator.view.Health;
+import io.quorumfence.agent.fencing.core.CoreView;
+import io.quorumfence.agent.vm.core.RecoveryCore;
+import io.quorumfence.agent.vm.core.catalog.HostCatalog;
+import io.quorumfence.agent.vm.core.catalog.Scan;
+import io.quorumfence.agent.vm.host.port.Definition;
+import io.quorumfence.agent.vm.host.port.Hypervisor;
+import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.cell.core.AgentReport;
+import io.quorumfence.coordinator.cell.core.AgentStatus;
+import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.OwnVms;
+import io.quorumfence.coordinator.gate.core.GateObservation;
+import io.quorumfence.coordinator.gate.core.GateState;
+import io.quorumfence.coordinator.gate.core.StartGate;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.recovery.core.Planner;
+import io.quorumfence.coordinator.recovery.core.Risks;
+import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
+import io.quorumfence.coordinator.status.core.CellConditions;
+import io.quorumfence.coordinator.status.core.CellPicture;
+import io.quorumfence.coordinator.status.core.CoordinatorCensus;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -34,6 +34,7 @@ import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.testkit.Extended;
+import io.quorumfence.wire.api.StatusMessage;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -90,7 +91,8 @@ class OldAgeTest {
                     host.config.hosts().stream()
                             .filter(peer -> !peer.equals(id))
                             .toList());
-            view = new Scan.Cell(AgentFacts.known(Objects.requireNonNull(host.agent.state())), Set.of(), true);
+            view = new Scan.Cell(
+                    CoreView.of(Objects.requireNonNull(host.agent.state())).known(), Set.of(), true);
         }
 
         void scan() {
@@ -111,11 +113,11 @@ class OldAgeTest {
         }
 
         void follow(Agent peer) {
-            HostCatalog source = peer.core.catalog();
-            core.catalog().heard(peer.id, source.marks());
+            HostCatalog source = peer.core.catalog;
+            core.catalog.heard(peer.id, source.marks());
             do {
                 Catalog.Page page = source.entries().page(read.getOrDefault(peer.id, 0L));
-                core.catalog().merge(source.bundle(core.catalog().fed(peer.id, page.changes()), null));
+                core.catalog.merge(source.bundle(core.catalog.fed(peer.id, page.changes()), null));
                 core.fetched(peer.id, page.changes());
                 read.put(peer.id, page.next());
             } while (read.getOrDefault(peer.id, 0L) < 0);
@@ -130,7 +132,7 @@ class OldAgeTest {
             agents.forEach(this::pollStatus);
             verdicts.add(plan().status().verdict());
         }
-        assertThat(verdicts).startsWith(Health.HEALTHY).endsWith(Health.DEGRADED);
+        assertThat(verdicts).startsWith(Health.DEGRADED).endsWith(Health.CRITICAL);
         assertThat(plan().status().alerts()).anyMatch(alert -> alert.code().equals("recovery-no-catalog"));
 
         settle();
@@ -162,12 +164,12 @@ class OldAgeTest {
         Map<String, Long> young = sizes();
         churn(VMS - WARM);
         assertThat(grown(young)).as("while a member is away").isEmpty();
-        assertThat(away.core.catalog().entries().living()).containsAll(left);
+        assertThat(away.core.catalog.entries().living()).containsAll(left);
 
         away.isAway = false;
         settle();
         agents.forEach(
-                agent -> assertThat(agent.core.catalog().entries().living()).isEmpty());
+                agent -> assertThat(agent.core.catalog.entries().living()).isEmpty());
         assertThat(planner.catalog().living()).isEmpty();
         churn(VMS);
         assertThat(grown(young)).isEmpty();
@@ -237,8 +239,8 @@ class OldAgeTest {
     }
 
     private void pollStatus(Agent agent) {
-        List<OwnVms.OwnVm> own = agent.running.stream()
-                .map(vm -> new OwnVms.OwnVm(vm, name(vm), 1, "running", "", false))
+        List<StatusMessage.Vm> own = agent.running.stream()
+                .map(vm -> new StatusMessage.Vm(vm, name(vm), 1, "running", "", false))
                 .toList();
         AgentStatus status = with(Objects.requireNonNull(statuses.get(agent.id)), new OwnVms(own, true, null));
         var seen = new GateObservation.StatusSeen(cell, agent.id, new AgentReport.Answered(status, nowNs, nowNs));
@@ -249,7 +251,7 @@ class OldAgeTest {
         var survey = RecoveryCalls.Survey.EMPTY;
         var capacity = new RecoveryCalls.Capacity("", 1 << 20, 1 << 20, List.of(), List.of(), survey);
         do {
-            Catalog.Page page = agent.core.catalog().entries().page(polled.getOrDefault(agent.id, 0L));
+            Catalog.Page page = agent.core.catalog.entries().page(polled.getOrDefault(agent.id, 0L));
             var feed = new RecoveryCalls.Feed(new RecoveryCalls.Cursor("one", page.next()), page.changes());
             planner.reported(agent.id, new RecoveryCalls.Report(feed, capacity, null, null, null, null), nowNs);
             polled.put(agent.id, page.next());
@@ -269,7 +271,7 @@ class OldAgeTest {
         List<Part> parts = List.of(Part.of(disk(vm), Part.Use.DISK));
         return new Scan.Described(
                 new Hypervisor.Description(definition, VmProfile.plain(name(vm), 128), parts, name(vm), ""),
-                Map.of(disk(vm), Part.Sight.present(List.of(Part.EXPORT + "nfs:/" + name(vm)))),
+                Map.of(disk(vm), Part.View.present(List.of(Part.EXPORT + "nfs:/" + name(vm)))),
                 List.of());
     }
 

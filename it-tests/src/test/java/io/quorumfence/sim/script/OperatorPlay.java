@@ -4,11 +4,11 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.Rejoin;
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.ReplyId;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
@@ -234,13 +234,13 @@ final class OperatorPlay {
                 && stage.ask(from.index + 1, id -> new AbsenceAsked(id, Stage.VM))
                         instanceof ReplyCommand.ReplyAbsence says) {
             return says.answer() == ReplyCommand.Absence.ABSENT
-                    ? Optional.of(new PermitBasis.HostSays(from.id, says.life(), Rung.HOST_SAYS))
+                    ? Optional.of(new PermitBasis.HostSays(from.id, says.life(), FencingMethod.HOST_SAYS))
                     : Optional.empty();
         }
         CellRecord record = stage.record();
         return record.host(from.id)
                 .map(HostEntry::incarnation)
-                .flatMap(life -> record.standingClaimOn(from.id, life))
+                .flatMap(incarnation -> record.standingClaimOn(from.id, incarnation))
                 .filter(Claim::isProven)
                 .map(claim -> new PermitBasis.ProvenClaim(claim.token()));
     }

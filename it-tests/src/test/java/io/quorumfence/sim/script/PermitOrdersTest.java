@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation.AbsenceAsked;
@@ -126,7 +126,8 @@ class PermitOrdersTest {
                     || says.answer() != ReplyCommand.Absence.ABSENT) {
                 return false;
             }
-            PermitBasis.HostSays word = new PermitBasis.HostSays(stage.h(lastHost).id, says.life(), Rung.HOST_SAYS);
+            PermitBasis.HostSays word =
+                    new PermitBasis.HostSays(stage.h(lastHost).id, says.life(), FencingMethod.HOST_SAYS);
             HostId to = stage.h(destination).id;
             String request = "request-" + permits.size();
             return stage.ask(destination, id -> new GrantAsked(id, request, Stage.VM, word.host(), to, word, TTL_MS))

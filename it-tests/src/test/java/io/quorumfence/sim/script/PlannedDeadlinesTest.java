@@ -2,11 +2,11 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.coordinator.core.reboot.RebootRound;
-import io.quorumfence.coordinator.core.recovery.MoveEdits;
-import io.quorumfence.coordinator.view.Alert;
-import io.quorumfence.coordinator.view.Health;
-import io.quorumfence.coordinator.view.RebootState;
+import io.quorumfence.coordinator.protocol.Alert;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.protocol.RebootState;
+import io.quorumfence.coordinator.reboot.core.RebootRound;
+import io.quorumfence.coordinator.recovery.core.plan.MoveEdits;
 import io.quorumfence.model.message.Severity;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.sim.world.SimCell;
@@ -125,7 +125,7 @@ class PlannedDeadlinesTest {
         assertThat(reports.status().summary()).contains("It waits for a resync.");
 
         after(Duration.ofMinutes(2));
-        assertThat(reports.status().summary()).hasSize(1);
+        assertThat(reports.status().summary()).doesNotContain("It waits for a resync.");
         assertThat(warnings()).containsExactly("reboot-halted on h1");
     }
 

@@ -3,11 +3,11 @@ package io.quorumfence.sim.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
@@ -103,7 +103,7 @@ class ReconciliationTest {
         long former =
                 stage.record().host(stage.h(1).id).orElseThrow().incarnation().counter();
         stage.h(1).powerOn();
-        assertThat(stage.await(20_000, () -> life().counter() > former)).isTrue();
+        assertThat(stage.await(20_000, () -> incarnation().counter() > former)).isTrue();
         stage.run(1_500);
         assertThat(redeem(2, void1)).isInstanceOf(ReplyRefused.class);
         assertThat(stage.await(10_000, () -> stageOf(void1) == PermitStage.ENDED))
@@ -111,12 +111,13 @@ class ReconciliationTest {
         ReplyCommand word = stage.ask(1, id -> new RequestObservation.AbsenceAsked(id, Stage.VM));
         assertThat(((ReplyCommand.ReplyAbsence) Objects.requireNonNull(word)).answer())
                 .isEqualTo(ReplyCommand.Absence.ABSENT);
-        Permit next = granted(1, 2, new PermitBasis.HostSays(stage.h(1).id, life(), Rung.HOST_SAYS), 60_000);
+        Permit next =
+                granted(1, 2, new PermitBasis.HostSays(stage.h(1).id, incarnation(), FencingMethod.HOST_SAYS), 60_000);
         assertThat(redeem(2, next)).isInstanceOf(ReplyCommand.ReplyPermit.class);
         nothingBroken();
     }
 
-    private Incarnation life() {
+    private Incarnation incarnation() {
         return stage.record().host(stage.h(1).id).orElseThrow().incarnation();
     }
 }

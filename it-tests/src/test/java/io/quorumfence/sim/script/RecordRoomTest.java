@@ -2,10 +2,10 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.WatchdogKind;
@@ -32,13 +32,13 @@ class RecordRoomTest {
     private final List<ReplyCommand> replies = new ArrayList<>();
 
     private CellRecord record() {
-        return AgentFacts.record(cell.agent(cell.host(0).id));
+        return CoreView.of(cell.agent(cell.host(0).id)).record();
     }
 
     private void grant(int number) {
         HostId last = cell.host(1).id;
-        var basis =
-                new PermitBasis.HostSays(last, record().host(last).orElseThrow().incarnation(), Rung.HOST_SAYS);
+        var basis = new PermitBasis.HostSays(
+                last, record().host(last).orElseThrow().incarnation(), FencingMethod.HOST_SAYS);
         cell.calls.call(
                 cell.faults.gates(),
                 cell.host(0),

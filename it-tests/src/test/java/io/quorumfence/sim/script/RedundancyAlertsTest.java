@@ -2,7 +2,7 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.core.Alerts;
+import io.quorumfence.agent.fencing.core.Alerts;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.PowerAnswer;
 import io.quorumfence.model.SelfFenceAction;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.quorumfence.config.Profile;
-import io.quorumfence.coordinator.view.Health;
-import io.quorumfence.coordinator.view.HostCondition;
-import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.protocol.Health;
+import io.quorumfence.coordinator.protocol.HostCondition;
+import io.quorumfence.coordinator.protocol.HostState;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.sim.world.SimOwners;

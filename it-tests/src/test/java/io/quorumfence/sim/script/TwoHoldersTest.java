@@ -2,9 +2,8 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.BootFacts;
+import io.quorumfence.agent.fencing.core.BootFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
@@ -38,7 +37,7 @@ class TwoHoldersTest {
         public void started(SimHost host, BootFacts facts) {}
 
         @Override
-        public void stepped(SimHost host, Observation observation, long nowNs, Step<AgentState> step) {
+        public void stepped(SimHost host, Observation observation, long nowNs, Step step) {
             if (observation instanceof EffectObservation.LockAnswered answered
                     && answered.answer() == LockAnswer.ACQUIRED) {
                 holders.add(host.id);
@@ -68,7 +67,7 @@ class TwoHoldersTest {
 
         assertThat(holders).as("who held the lock").hasSizeGreaterThan(1);
         assertThat(tokens).hasSize(1);
-        List<Claim> claims = AgentFacts.record(cell.agent(cell.host(1).id)).claims();
+        List<Claim> claims = CoreView.of(cell.agent(cell.host(1).id)).record().claims();
         assertThat(claims).singleElement().matches(Claim::isProven);
         assertThat(cell.oracle.violations).isEmpty();
     }

@@ -126,7 +126,8 @@ class VmHistoryTest {
                         "operator asked to shut it down.",
                         "operator asked to shut it down.",
                         failed + "an operator has stopped it meanwhile (operator).",
-                        failed + "its guest has not shut down within 15 s; qf vm stop vm1 forces it.");
+                        failed + "its guest has not shut down within 15 s; qf vm stop vm1 forces it,"
+                                + " and loses its unsaved data.");
         assertThat(facts(restarted)).hasSize(7).isSubsetOf(facts(reports));
     }
 

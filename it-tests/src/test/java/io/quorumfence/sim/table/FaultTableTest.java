@@ -26,13 +26,13 @@ class FaultTableTest {
     }
 
     @Test
-    void aHangingVmIsDownAndWorseThanARecordWithoutIt(@TempDir Path empty) throws IOException {
+    void aResultIsWorseOnlyThanABetterRecord(@TempDir Path empty) throws IOException {
         FaultTable played = FaultTable.play(Pattern.compile("(power-loss|storage-cable) 3$"), Optional.empty());
         Path results = empty.resolve(FaultTable.RESULTS);
         Files.createDirectories(results.getParent());
+        Files.writeString(results, "storage-cable 3: ok\n");
+        assertThat(played.worseThan(FaultTable.recorded(empty))).containsExactly("storage-cable 3: late");
         Files.writeString(results, "storage-cable 3: late\n");
-        assertThat(played.worseThan(FaultTable.recorded(empty))).containsExactly("storage-cable 3: down");
-        Files.writeString(results, "storage-cable 3: down\n");
         assertThat(played.worseThan(FaultTable.recorded(empty))).isEmpty();
     }
 

@@ -53,6 +53,6 @@ class LimitsTest {
     void aCheckAsksNoProductionCore(String check) throws IOException {
         assertThat(Files.readString(SOURCES.resolve(check + ".java")))
                 .doesNotContain("io.quorumfence.agent", "io.quorumfence.coordinator", "agent.state()")
-                .doesNotContain("TakeoverTime", "EndedLives", "StandInBrief");
+                .doesNotContain("TakeoverTime", "EndedIncarnations", "LeaseHandover");
     }
 }

@@ -61,19 +61,19 @@ class OracleTest {
         cell.disks.turnOn(Optional.of(Duration.ofSeconds(10)));
         cell.disks.of(first).set(SimDiskPaths.Path.HANGS);
         cell.run(12_000);
-        Runnable latch =
-                () -> first.tmpfs.latched = requireNonNull(first.tmpfs.life).counter();
+        Runnable leaseExpiry = () ->
+                first.tmpfs.latched = requireNonNull(first.tmpfs.incarnation).counter();
 
-        cell.disks.oracle.resetAsked(first, isAccepted ? latch : () -> {});
+        cell.disks.oracle.resetAsked(first, isAccepted ? leaseExpiry : () -> {});
         assertThat(broken()).isEmpty();
-        latch.run();
+        leaseExpiry.run();
         first.fenceOff("watchdog");
 
         assertThat(broken()).isEqualTo(isAccepted ? List.of() : List.of("STOP"));
     }
 
     @Test
-    void aStandInOwesItsVoteWhateverItsBriefSays() {
+    void aStandInOwesItsVoteWhateverItsHandoverSays() {
         first.adopt(VM);
         cell.run(4_000);
         first.standIn.briefed(Optional.empty());

@@ -2,7 +2,7 @@ package io.quorumfence.sim.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.Profile;
@@ -10,9 +10,9 @@ import io.quorumfence.config.SshTarget;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PlaneId;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
@@ -86,7 +86,7 @@ public class SimCellTest {
         cell.tickNs = 25 * SimCell.MILLI;
         cell.powerOnAll();
         cell.run(6_000);
-        CellRecord record = AgentFacts.record(cell.agent(H1));
+        CellRecord record = CoreView.of(cell.agent(H1)).record();
         assertThat(record.hosts()).hasSize(hosts);
         cell.host(H1).adopt(VM);
         cell.run(4_000);
@@ -94,7 +94,7 @@ public class SimCellTest {
     }
 
     private Optional<Claim> claimOnH1() {
-        return AgentFacts.record(cell.agent(H2)).claims().stream()
+        return CoreView.of(cell.agent(H2)).record().claims().stream()
                 .filter(claim -> claim.suspect().equals(H1))
                 .reduce((a, b) -> b);
     }
@@ -107,7 +107,7 @@ public class SimCellTest {
         cell.run(14_900);
         assertThat(claimOnH1()).isPresent();
         assertThat(claimOnH1().orElseThrow().isProven()).isTrue();
-        assertThat(claimOnH1().orElseThrow().proof().orElseThrow().rung()).isEqualTo(Rung.TIME);
+        assertThat(claimOnH1().orElseThrow().proof().orElseThrow().rung()).isEqualTo(FencingMethod.TIME);
     }
 
     @Test
@@ -179,8 +179,9 @@ public class SimCellTest {
         cell.cutAll(cell.host(H1), -1);
         cell.hangAll(cell.host(H1), -1);
         cell.run(10_000);
-        assertThat(AgentFacts.isJoined(cell.agent(H1))).isTrue();
-        assertThat(AgentFacts.record(cell.agent(H2))
+        assertThat(CoreView.of(cell.agent(H1)).own().isJoined()).isTrue();
+        assertThat(CoreView.of(cell.agent(H2))
+                        .record()
                         .host(H1)
                         .orElseThrow()
                         .incarnation()
@@ -195,7 +196,7 @@ public class SimCellTest {
         cell.cutAll(cell.host(H1), 1);
         cell.hangAll(cell.host(H1), 1);
         cell.run(5_000);
-        assertThat(claimOnH1().orElseThrow().proof().orElseThrow().rung()).isEqualTo(Rung.SIBLING_SSH);
+        assertThat(claimOnH1().orElseThrow().proof().orElseThrow().rung()).isEqualTo(FencingMethod.SIBLING_SSH);
         assertThat(cell.oracle.fences).isEqualTo(1);
     }
 
@@ -243,7 +244,7 @@ public class SimCellTest {
         cell.run(3_500);
         cell.host(H1).powerOn();
         cell.run(6_000);
-        CellRecord record = AgentFacts.record(cell.agent(H2));
+        CellRecord record = CoreView.of(cell.agent(H2)).record();
         assertThat(record.host(H1).orElseThrow().incarnation().counter()).isEqualTo(2);
         assertThat(record.isBarred(H1)).isFalse();
     }
@@ -260,7 +261,7 @@ public class SimCellTest {
         HostId reader = claim.claimer().equals(H2) ? new HostId("h3") : H2;
         cell.host(claim.claimer()).powerOff("claimer dies");
         cell.run(22_000);
-        CellRecord record = AgentFacts.record(cell.agent(reader));
+        CellRecord record = CoreView.of(cell.agent(reader)).record();
         List<Claim> onH1 =
                 record.claims().stream().filter(c -> c.suspect().equals(H1)).toList();
         assertThat(onH1).hasSize(1);

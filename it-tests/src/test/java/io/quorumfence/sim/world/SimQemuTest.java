@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.quorumfence.agent.recovery.core.MigrationStep;
-import io.quorumfence.agent.recovery.core.migration.MigrationSupervisor;
-import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
+import io.quorumfence.agent.vm.core.migration.MigrationStep;
+import io.quorumfence.agent.vm.core.migration.MigrationSupervisor;
+import io.quorumfence.agent.vm.host.port.Hypervisor.MigrationJob;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;

@@ -10,11 +10,11 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.LeaseHandover;
 import io.quorumfence.model.Opinion;
 import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.Promise;
 import io.quorumfence.model.SelfFenceAction;
-import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.Terms;
 import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.sim.schedule.Schedule;
@@ -50,14 +50,14 @@ class StandInCoreTest {
     private static final HostId THIRD = CELL.hosts().get(2);
     private static final Optional<FenceToken> TOKEN = Optional.of(new FenceToken(200));
     private static final long TICK_NS = StandInCore.TICK_MS * SimCell.MILLI;
-    private static final Incarnation LIFE = new Incarnation(7, new UUID(-1, 2));
+    private static final Incarnation INCARNATION = new Incarnation(7, new UUID(-1, 2));
     private static final Terms TERMS =
             new Terms(SelfFenceAction.STOP_VMS, 10_000_000_000L, 3, 5, WatchdogKind.DEVICE, true, 3_000_000_000L, 6);
     private static final StandInCore.View ALONE = new StandInCore.View(
             NOW_NS,
             0,
             true,
-            LIFE.counter(),
+            INCARNATION.counter(),
             0,
             NOW_NS + 4,
             NOW_NS + 1,
@@ -71,15 +71,15 @@ class StandInCoreTest {
     private final MacKeys keys = new MacKeys(MacKey.ofHex(WRITING), List.of(MacKey.ofHex(ACCEPTED)));
     private final DatagramCodec codec = new DatagramCodec(keys, CELL.cell());
     private final StandInCore core = new StandInCore();
-    private final byte[] brief = briefWith(TERMS);
+    private final byte[] handover = handoverWith(TERMS);
 
     StandInCoreTest() {
-        core.brief(brief);
+        core.handOver(handover);
     }
 
-    private byte[] briefWith(Terms terms, Promise... barred) {
-        StandInBrief content = new StandInBrief(
-                LIFE, 1, 4, CELL.hosts(), Set.of(), terms, terms.selfNs(), 3, 0, true, List.of(barred), false);
+    private byte[] handoverWith(Terms terms, Promise... barred) {
+        LeaseHandover content = new LeaseHandover(
+                INCARNATION, 1, 4, CELL.hosts(), Set.of(), terms, terms.selfNs(), 3, 0, true, List.of(barred), false);
         return new StandInCodec(CELL, keys, 1, address -> new byte[0]).encode(content);
     }
 
@@ -103,11 +103,11 @@ class StandInCoreTest {
     @Test
     void itsRequestIsTheAgentsWithAFlag() {
         assertThat(core.step(ALONE, 0, new byte[0]).round()).isTrue();
-        AckRequest expected =
-                new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, TERMS, true, false, false);
+        AckRequest expected = new AckRequest(
+                SELF, PEER, INCARNATION, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, TERMS, true, false, false);
         assertThat(core.request(0)).isEqualTo(codec.encode(expected));
 
-        Ack ack = new Ack(PEER, SELF, LIFE.counter(), NOW_NS, Ack.Kind.ACKNOWLEDGED, 77, 0, 5, 1);
+        Ack ack = new Ack(PEER, SELF, INCARNATION.counter(), NOW_NS, Ack.Kind.ACKNOWLEDGED, 77, 0, 5, 1);
         StandInCore.Orders orders = core.step(ALONE, 0, codec.encode(ack));
         assertThat(orders.leaseEndNs()).isEqualTo(NOW_NS + TERMS.selfNs());
         assertThat(orders.expiryNs()).isEqualTo(orders.leaseEndNs() + 3);
@@ -118,12 +118,12 @@ class StandInCoreTest {
     void itWritesALongLeaseAndAHoldAsTheAgentDoes(boolean lone, long leftSeconds) {
         Terms terms = lone ? TERMS.markedAlone() : TERMS;
         long endNs = NOW_NS + leftSeconds * 1_000_000_000L;
-        core.brief(briefWith(terms));
+        core.handOver(handoverWith(terms));
         StandInCore.View view = new StandInCore.View(
                 NOW_NS,
                 0,
                 true,
-                LIFE.counter(),
+                INCARNATION.counter(),
                 0,
                 endNs + 3,
                 endNs,
@@ -137,7 +137,7 @@ class StandInCoreTest {
 
         Terms sent = terms.withHold(endNs - NOW_NS);
         AckRequest expected =
-                new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, sent, true, false, false);
+                new AckRequest(SELF, PEER, INCARNATION, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, sent, true, false, false);
         assertThat(core.request(0)).isEqualTo(codec.encode(expected));
     }
 
@@ -177,9 +177,9 @@ class StandInCoreTest {
     }
 
     @Test
-    void aBriefThatIsCutShortSilencesIt() {
-        for (int length = 0; length < brief.length; length++) {
-            core.brief(Arrays.copyOf(brief, length));
+    void aHandoverThatIsCutShortSilencesIt() {
+        for (int length = 0; length < handover.length; length++) {
+            core.handOver(Arrays.copyOf(handover, length));
             assertThat(core.step(ALONE, 0, new byte[0]).speak()).isFalse();
         }
     }
@@ -189,7 +189,7 @@ class StandInCoreTest {
                 nowNs,
                 agent,
                 true,
-                LIFE.counter(),
+                INCARNATION.counter(),
                 0,
                 nowNs + 2 * TERMS.selfNs(),
                 nowNs + TERMS.selfNs(),
@@ -221,13 +221,14 @@ class StandInCoreTest {
     }
 
     @Test
-    void itsPromiseLeavesTheBriefThatAnAgentWouldWrite() {
+    void itsPromiseLeavesTheHandoverThatAnAgentWouldWrite() {
         long nowNs = tick(NOW_NS, 42, 0);
         StandInCore.Orders orders = ask(at(nowNs, 0, false), nowNs);
 
         assertThat(orders.answer()).isEqualTo(vote(Opinion.SILENT, 40 * TICK_NS));
         assertThat(orders.promised()).isEqualTo(new StandInCore.Promised(200, 1, 300, 12));
-        assertThat(core.copyBrief()).isEqualTo(briefWith(TERMS, new Promise(TOKEN.orElseThrow(), THIRD, 300, 12)));
+        assertThat(core.copyHandover())
+                .isEqualTo(handoverWith(TERMS, new Promise(TOKEN.orElseThrow(), THIRD, 300, 12)));
     }
 
     @Test
@@ -254,10 +255,10 @@ class StandInCoreTest {
         StandInCore.Orders orders = ask(at(nowNs, 99, false), nowNs);
         assertThat(orders.speak()).isTrue();
         assertThat(orders.answer()).isEmpty();
-        assertThat(core.copyBrief()).isEqualTo(brief);
+        assertThat(core.copyHandover()).isEqualTo(handover);
     }
 
-    /** The brief has epoch 4, and needs one peer. Each count is of this host alone. */
+    /** The handover has epoch 4, and needs one peer. Each count is of this host alone. */
     @ParameterizedTest
     @CsvSource({"7, 1, 5, true", "7, 1, 4, false", "6, 1, 5, false", "7, 2, 5, false"})
     void itTakesOnlyALaterCountForItsOwnIncarnationAndMembers(long counter, int membership, long epoch, boolean taken) {

@@ -1,6 +1,6 @@
 package io.quorumfence.model.command;
 
-/** Anything the core asks of the shell. */
+/** Anything that the agent's fencing core asks its adapters to do. */
 public sealed interface Command permits StorageCommand, PeerCommand, LocalCommand, ReplyCommand {
 
     /**

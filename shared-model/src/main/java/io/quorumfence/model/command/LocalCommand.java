@@ -5,11 +5,11 @@ import io.quorumfence.model.DeviceMemory;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.LeaseHandover;
 import io.quorumfence.model.PowerAction;
 import io.quorumfence.model.Promise;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.SelfFenceMemory;
-import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertSubject;
@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Effects on this host or from it. */
+/** What the fencing core has its own host do: set the keeper, store state, stop VMs, or fence by SSH or power. */
 public sealed interface LocalCommand extends Command {
     /** No expiry: nothing to protect. */
     long NO_EXPIRY = Long.MAX_VALUE;
@@ -61,15 +61,17 @@ public sealed interface LocalCommand extends Command {
         }
     }
 
-    /** Replace the stand-in's brief; a plain store to shared memory. Without a brief the stand-in stays silent. */
-    record BriefStandIn(Optional<StandInBrief> brief) implements LocalCommand {}
+    /**
+     * Replace the stand-in's handover; a plain store to shared memory. Without a handover the stand-in stays silent.
+     */
+    record BriefStandIn(Optional<LeaseHandover> brief) implements LocalCommand {}
 
-    /** Keep the latch of this life on tmpfs. */
+    /** Keep the lease expiry of this incarnation on tmpfs. */
     record StoreLatch(long counter) implements LocalCommand {}
 
     /**
-     * Keep on tmpfs that nothing of this latched life is left and no start of it may be under way: what this process
-     * saw run, its successor can only guess.
+     * Keep on tmpfs that this incarnation, whose lease has expired for good, has no VM left and no start under way. A
+     * restarted agent could only guess which VMs this process has seen run.
      */
     record StoreCleared(long counter) implements LocalCommand {}
 
@@ -84,12 +86,12 @@ public sealed interface LocalCommand extends Command {
     record StoreDeviceMemory(DeviceMemory memory) implements LocalCommand {}
 
     /**
-     * Keep on tmpfs that every claim on this life with a token below this one is spent: a shell that comes late for one
-     * does nothing. Never lowered.
+     * Keep on tmpfs that every fence claim on this incarnation with a token below this one is over, so that SSH fencing
+     * which arrives late for one does nothing. The number is never lowered.
      */
     record StoreSpent(long below) implements LocalCommand {}
 
-    /** Keep this life on tmpfs: a restarted agent of the same boot goes on with it. */
+    /** Keep this incarnation on tmpfs: a restarted agent of the same boot goes on with it. */
     record StoreIncarnation(Incarnation life, boolean joined) implements LocalCommand {}
 
     /**
@@ -200,13 +202,13 @@ public sealed interface LocalCommand extends Command {
         }
     }
 
-    /** Take the courtesy lock of a suspect; answered by LockAnswered. */
+    /** Take the fencing lock of a suspect; answered by LockAnswered. */
     record TakeLock(long work, HostId suspect) implements LocalCommand {}
 
     record ReleaseLock(long work, HostId suspect) implements LocalCommand {}
 
     /**
-     * Go to the suspect over every configured address; answered by SshFinished.
+     * Kill the suspect's VMs by SSH, trying every configured address; answered by SshFinished.
      *
      * @param decidedNs when; what waited too long for its journal line, or in a paused process, is not carried out
      * @param spared VMs of class ignore, which are neither ended nor looked for
@@ -255,12 +257,12 @@ public sealed interface LocalCommand extends Command {
         }
     }
 
-    /** Ask the fence devices of a silent host for their status, for no claim yet; answered by PowerLooked. */
+    /** Ask the fence devices of a silent host for their status, before any fence claim; answered by PowerLooked. */
     record LookAtPower(HostId host, long look) implements LocalCommand {}
 
     /**
-     * End every off of this claim, by whichever process of this host's agent it was begun; answered by PowerEnded once
-     * none is left.
+     * End every power-off call under this fence claim, whichever agent process of this host began it; answered by
+     * PowerEnded once none is left.
      *
      * @param forGood none is begun any more, either
      */

@@ -11,7 +11,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.record.CellRecord;
 import java.util.Optional;
 
-/** Messages to peers. */
+/** What the fencing core has its adapters send to peers: lease renewals, and the questions that fencing needs. */
 public sealed interface PeerCommand extends Command {
 
     @Override
@@ -19,13 +19,13 @@ public sealed interface PeerCommand extends Command {
         return false;
     }
 
-    /** A datagram on every configured plane. */
+    /** A datagram on every configured network. */
     record SendAckRequest(AckRequest request) implements PeerCommand {}
 
-    /** A datagram on the plane the request came in by. */
+    /** A datagram on the network that the request came in by. */
     record SendAck(PlaneId plane, Ack ack) implements PeerCommand {}
 
-    /** A datagram on every configured plane. A request to join and a question for a promise wait for the journal. */
+    /** A datagram on every configured network. A request to join and a question for a promise wait for the journal. */
     record SendMessage(PeerMessage message) implements PeerCommand {
         @Override
         public boolean needsFlush() {
@@ -35,18 +35,18 @@ public sealed interface PeerCommand extends Command {
         }
     }
 
-    /** Asked over HTTP on any plane; answered by OpinionGiven or PeerCallFailed with the same work. */
+    /** Asked over HTTP on any network; answered by OpinionGiven or PeerCallFailed with the same work. */
     record AskOpinion(HostId peer, long work, HostId suspect, Incarnation life) implements PeerCommand {}
 
-    /** Asked over HTTP on any plane; answered by StorageSaid or PeerCallFailed with the same work. */
+    /** Asked over HTTP on any network; answered by StorageSaid or PeerCallFailed with the same work. */
     record AskStorage(HostId peer, long work, StorageId storage) implements PeerCommand {}
 
     /**
-     * Send your shell in place of mine; asked over HTTP on any plane, again and again until it has ended; answered by
-     * ShellAnswered or ShellCallFailed with the same work and attempt.
+     * Asks a peer to fence the suspect by SSH in this host's place; asked over HTTP on any network, again and again
+     * until it has ended; answered by ShellAnswered or ShellCallFailed with the same work and attempt.
      *
-     * @param echo the peer's own clock, from its newest acknowledgement: a question that is older than it may be begins
-     *     nothing
+     * @param echo the peer's own clock, from its newest acknowledgement. The peer tells the request's age by it, and
+     *     begins no SSH attempt if the request is too old
      */
     record AskShell(HostId peer, long work, long attempt, Claim claim, long recordVersion, long echo, long waitNs)
             implements PeerCommand {
@@ -57,9 +57,9 @@ public sealed interface PeerCommand extends Command {
     }
 
     /**
-     * Asked over HTTP on any plane; answered by PromiseGiven or PeerCallFailed with the same work.
+     * Asked over HTTP on any network; answered by PromiseGiven or PeerCallFailed with the same work.
      *
-     * @param record for a peer that may be unable to read it: the decided record with the claim
+     * @param record for a peer that may be unable to read it: the decided record with the fence claim
      */
     record AskPromise(HostId peer, long work, Claim claim, long recordVersion, Optional<CellRecord> record)
             implements PeerCommand {

@@ -11,7 +11,7 @@ import io.quorumfence.model.ShellAnswer;
 import io.quorumfence.model.VmId;
 import java.util.List;
 
-/** Answers to requests, one each. */
+/** The fencing core's answers to requests, such as those of the HTTP API and the hook. Each request gets one. */
 public sealed interface ReplyCommand extends Command {
     ReplyId reply();
 
@@ -62,11 +62,11 @@ public sealed interface ReplyCommand extends Command {
     }
 
     /**
-     * The VM may start here, once: the claim stands in the record, and this host is armed.
+     * The VM may start here, once: the record shows this host as its owner, and this host is armed.
      *
-     * @param claim the permit that is its claim
-     * @param spentBelow a barrier that a sibling's shell left for a token below this is none for this start: no such
-     *     claim stood on this life when the start was decided
+     * @param claim the permit that is its VM claim
+     * @param spentBelow a start barrier that SSH fencing left under a lower token does not stop this start: no such
+     *     fence claim stood on this incarnation when the start was decided
      */
     record ReplyAdmitted(ReplyId reply, VmId vm, long claim, long spentBelow) implements ReplyCommand {
         @Override
@@ -83,7 +83,7 @@ public sealed interface ReplyCommand extends Command {
         }
     }
 
-    /** Should somebody lend this host a shell, it is one of these first. */
+    /** Confirms that this host will ask the named peers first if it needs one to fence the suspect by SSH. */
     record ReplySiblings(ReplyId reply, HostId suspect) implements ReplyCommand {}
 
     /** The operator's word was taken; whether it leads to a proof, the record shows. */

@@ -7,8 +7,8 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.record.BallotBlock;
 
 /**
- * One operation on one storage. The core gives a lane the next only after the observation of the previous one, so a
- * lane never has two in flight and a hung write is never overtaken.
+ * One operation on one storage. The core gives a worker the next only after the observation of the previous one, so a
+ * worker never has two in flight and a hung write is never overtaken.
  */
 public sealed interface StorageCommand extends Command {
     StorageId storage();

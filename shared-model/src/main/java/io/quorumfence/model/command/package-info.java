@@ -1,4 +1,4 @@
-/** What the core asks of the shell: the only way a step acts. */
+/** What the core asks of its adapters: the only way a step acts. */
 @NullMarked
 package io.quorumfence.model.command;
 

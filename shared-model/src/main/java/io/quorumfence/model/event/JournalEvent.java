@@ -12,7 +12,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import java.util.List;
 
-/** What was decided. One transition, one event; nothing per beat. */
+/** A decision of the fencing core, journalled so that operators can trace a failover. One per transition, not beat. */
 public sealed interface JournalEvent {
 
     record AgentStarted(HostId host, Incarnation life, boolean resumed) implements JournalEvent {}
@@ -37,15 +37,20 @@ public sealed interface JournalEvent {
     record SelfFenceEnded(HostId host, long counter, boolean verifiedGone, List<VmId> survivors)
             implements JournalEvent {}
 
-    /** Poison pill: told to end its VMs, this latched life has, and verified it; its beats say so from here on. */
+    /**
+     * Poison pill: after its lease had expired for good, this host has stopped its VMs as the fence claim ordered, and
+     * has verified that. Its beats say so from here on.
+     */
     record ExecuteObeyed(HostId host, long counter, FenceToken token) implements JournalEvent {}
 
-    /** A host that joined after a fenced life waits for an operator before it takes VMs. */
+    /** A host that joined after a fenced incarnation waits for an operator before it takes VMs. */
     record ReleaseAwaited(HostId host, String why) implements JournalEvent {}
 
     record HostReleased(HostId host, String caller, String by, String why) implements JournalEvent {}
 
-    /** An operator said that this life is dead; what is decided with it is a proof of rung operator. */
+    /**
+     * An operator said that this incarnation is dead; what is decided with it is a proof of fencing method operator.
+     */
     record DeathConfirmed(HostId host, Incarnation life, String caller, String by, String why, boolean overridesStorm)
             implements JournalEvent {}
 
@@ -77,16 +82,16 @@ public sealed interface JournalEvent {
     record SshAttempted(FenceToken token, HostId suspect, SshVerdict verdict, String evidence)
             implements JournalEvent {}
 
-    /** This claimer's own shell reached nobody, so that of a sibling is asked for. */
+    /** This claimer could not reach the suspect by SSH, so it asks a peer to try. */
     record SiblingAsked(FenceToken token, HostId suspect, HostId sibling, long attempt) implements JournalEvent {}
 
     record SiblingAnswered(FenceToken token, HostId suspect, HostId sibling, String answer, String detail)
             implements JournalEvent {}
 
-    /** This host sends its shell under another one's claim. */
+    /** This host fences the suspect by SSH for another host, under that host's fence claim. */
     record ShellLent(FenceToken token, HostId suspect, HostId claimer) implements JournalEvent {}
 
-    /** From here on an off of this suspect may be under way. */
+    /** From here on a call that switches this suspect off may be under way. */
     record PowerIntended(FenceToken token, HostId suspect) implements JournalEvent {}
 
     record PowerAsked(FenceToken token, HostId suspect, long attempt) implements JournalEvent {}
@@ -94,7 +99,7 @@ public sealed interface JournalEvent {
     record PowerTried(FenceToken token, HostId suspect, PowerAction action, PowerAnswer answer, String evidence)
             implements JournalEvent {}
 
-    /** No off of this claim is under way any more; the record says so. */
+    /** No power-off call under this fence claim is under way any more; the record says so. */
     record PowerAbandoned(FenceToken token, HostId suspect) implements JournalEvent {}
 
     /** The host's fence devices reported this incarnation off, and it was heard afterwards. */
@@ -116,7 +121,7 @@ public sealed interface JournalEvent {
 
     record PermitDecided(Permit permit) implements JournalEvent {}
 
-    /** The hook was told that the VM may start under this claim. */
+    /** The hook was told that the VM may start; {@code claim} is the permit by which this host owns it. */
     record StartAdmitted(VmId vm, long claim, String how) implements JournalEvent {}
 
     record StartRefused(VmId vm, String code, String detail) implements JournalEvent {}
@@ -129,7 +134,7 @@ public sealed interface JournalEvent {
     /** Somebody changed whether a VM is protected. */
     record ClassDecided(VmId vm, String vmClass, String caller, String by, String why) implements JournalEvent {}
 
-    /** This life treats the VM as protected again, and the record knows it. */
+    /** This incarnation treats the VM as protected again, and the record knows it. */
     record ProtectionHeard(VmId vm, long turn) implements JournalEvent {}
 
     /**

@@ -9,7 +9,7 @@ public enum AlertCode implements Message {
             "agent-away",
             "The host has no running agent. Its stand-in keeps its lease, but it cannot watch or start a VM.",
             "Run systemctl start quorumfence-agent on the host. If it cannot start, qf host fence HOST --why TEXT"
-                    + " stops its VMs so that they can restart elsewhere."),
+                    + " stops its VMs without a shutdown, so that they can restart elsewhere."),
     AGENT_HANGS(
             "agent-hangs",
             "Several agents of the host hung in a row, and the stand-in killed them.",
@@ -53,7 +53,7 @@ public enum AlertCode implements Message {
     FREEZE_UNAVAILABLE(
             "freeze-unavailable",
             "The host cannot freeze its VMs, so it stops them if its lease expires.",
-            "Remove the cause that the alert names, or set selfFence.action to stop-vms."),
+            "Remove the cause that the alert names, or set selfFence.action to freeze-or-stop."),
     GUEST_AGENT_MISSING(
             "guest-agent-missing",
             "A VM has the policy resetAfter, but no guest agent is connected.",
@@ -165,7 +165,8 @@ public enum AlertCode implements Message {
     QEMU_UNRESPONSIVE(
             "qemu-unresponsive",
             "A VM's qemu does not answer.",
-            "Find out on its host what qemu waits for. If it does not continue, run qf vm stop VM and qf vm start VM."),
+            "Find out on its host what qemu waits for. If it does not continue, run qf vm stop VM, which loses the"
+                    + " guest's unsaved data, and qf vm start VM."),
     REBOOT_HALTED(
             "reboot-halted",
             "qf cell reboot has halted or was killed, and may have left a host half upgraded.",
@@ -213,6 +214,10 @@ public enum AlertCode implements Message {
             "release-awaited",
             "The host was fenced and starts no VM until an operator releases it.",
             "Find out why it was fenced, then run qf host release HOST --why TEXT."),
+    RESET_PENDING(
+            "reset-pending",
+            "VM disks hang on one host only, so it migrates its other VMs away and then resets itself.",
+            "Repair the host's path to the storage. To prevent the reset, run qf cell hold."),
     SELF_FENCE_MEMORY(
             "self-fence-memory",
             "The agent cannot save its disarm setting or cooldown.",
@@ -243,7 +248,7 @@ public enum AlertCode implements Message {
             "Start its stopped daemons and connect its replicas, or wait for the resync. Reboot no host meanwhile."),
     CELL_DISABLED(
             "cell-disabled",
-            "An operator has disabled Quorumfence, so it fences no host, and restarts and migrates no VM.",
+            "An operator has disabled Quorumfence, so it fences no host and restarts no VM by itself.",
             "Run qf cell enable when the cause is repaired."),
     CLOUD_STORAGE(
             "cloud-storage",
@@ -256,7 +261,8 @@ public enum AlertCode implements Message {
     STORM_GUARD(
             "storm-guard",
             "Too many hosts failed within storm.window, so fencing is held back.",
-            "Look for a common cause. For a dead host, run qf host confirm-dead HOST --why TEXT --override-storm."),
+            "Look for a common cause. If a host is powered off, run qf host confirm-dead HOST --why TEXT"
+                    + " --override-storm."),
     TOO_FEW_COORDINATORS(
             "too-few-coordinators",
             "One host runs the only coordinator, so nothing would restart its VMs.",
@@ -264,11 +270,12 @@ public enum AlertCode implements Message {
     TOO_FEW_HOSTS(
             "too-few-hosts",
             "Fewer than half of the hosts are up, so no host can be fenced.",
-            "Bring hosts back. For a dead host, run qf host confirm-dead HOST --why TEXT."),
+            "Bring hosts back. If a host is powered off, run qf host confirm-dead HOST --why TEXT."),
     TWO_WRITERS(
             "two-writers",
-            "Two VMs use one disk, or one VM runs on two hosts. Data is being damaged now.",
-            "Stop one of them at once with virsh destroy on its host. Then check the guest's file systems."),
+            "Two VMs use one disk, or one VM runs on two hosts.",
+            "Stop the paused one, or else the later one, at once with virsh destroy on its host, which loses its"
+                    + " unsaved data. Then check the disk."),
     UPLINK_DOWN(
             "uplink-down",
             "The uplink of a VM network has no carrier.",
@@ -279,8 +286,8 @@ public enum AlertCode implements Message {
             "Check both hosts for a second copy of the VM, and stop one."),
     VM_DISK_CACHED(
             "vm-disk-cached",
-            "A VM's disk uses the host's page cache, so old writes could land after a failover.",
-            "Set cache='none' on its disks and restart the VM."),
+            "An agent of 0.6 does not flush a VM's cached disks, so old writes could land after a failover.",
+            "Upgrade that host's agent."),
     VM_DISK_FAILED(
             "vm-disk-failed",
             "A VM's disk returns I/O errors or has lost its DRBD quorum.",
@@ -292,13 +299,20 @@ public enum AlertCode implements Message {
     VM_DISK_HANGS(
             "vm-disk-hangs",
             "A VM's disk does not answer.",
-            "Check the storage and the host's path to it. If only this host is affected, qf host fence HOST --why TEXT"
-                    + " resets it, and all its VMs restart elsewhere. Do not start them by hand."),
+            "Check the storage and the host's path to it. If only this host is affected and does not reset itself,"
+                    + " qf host fence HOST --why TEXT resets it, and all its VMs restart elsewhere"
+                    + " without a shutdown."),
     VM_LIST_INCOMPLETE(
             "vm-list-incomplete",
             "The agent cannot list all VMs of its host.",
             "Restart libvirtd or virtqemud on the host. Its VMs keep running."
-                    + " If that fails, qf host fence HOST --why TEXT resets the host, and they restart elsewhere."),
+                    + " If that fails, qf host fence HOST --why TEXT resets the host, and they restart elsewhere"
+                    + " without a shutdown."),
+    VM_NAME_DUPLICATE(
+            "vm-name-duplicate",
+            "Several VMs have one name, so libvirt refuses one of them on the host of another.",
+            "Shut off the one that is not wanted. On its host, rename it with virsh domrename, or remove its"
+                    + " definition with virsh undefine."),
     VM_UNCLAIMED(
             "vm-unclaimed",
             "The agent cannot record that its host owns a running VM.",
@@ -310,11 +324,11 @@ public enum AlertCode implements Message {
     VMS_WITHOUT_STORAGE(
             "vms-without-storage",
             "A VM's disk has been unusable for lostAfter, and the VM was stopped or has to stay.",
-            "Repair the path to the storage. If nothing restarts a stopped VM, request its start on another host.");
+            "Check the storage and the host's path to it, and do not start the VM by hand. If it has to stay and the"
+                    + " host does not reset itself, qf host fence HOST --why TEXT resets it, and all its VMs restart"
+                    + " elsewhere without a shutdown. If it was stopped and stays down, qf explain vm VM says why.");
 
-    private final String code;
-    private final String sentence;
-    private final String remedy;
+    private final Wording wording;
     private final String heading;
 
     AlertCode(String code, String sentence, String remedy) {
@@ -323,15 +337,19 @@ public enum AlertCode implements Message {
 
     /** @param heading the anchor of a runbook that several alerts share */
     AlertCode(String code, String sentence, String remedy, String heading) {
-        this.code = code;
-        this.sentence = sentence;
-        this.remedy = remedy;
+        wording = new Wording(code, sentence, remedy);
         this.heading = heading;
     }
 
     /** Empty for a code that this release does not know, such as one from a newer agent. */
     public static Optional<AlertCode> of(String code) {
         return Stream.of(values()).filter(alert -> alert.is(code)).findFirst();
+    }
+
+    /** Also for the codes with which a coordinator says that it cannot see the cell, and for unknown ones. */
+    public static Severity severity(String code) {
+        boolean isBlind = ApiRefusal.NO_AGENTS.is(code) || StartRefusal.NO_RECORD.is(code);
+        return of(code).map(alert -> alert.severity()).orElse(isBlind ? Severity.CRITICAL : Severity.WARNING);
     }
 
     /** How soon an operator should look at it. */
@@ -347,6 +365,7 @@ public enum AlertCode implements Message {
                     RECOVERY_BLOCKED,
                     RECOVERY_HELD,
                     RECOVERY_NO_CATALOG,
+                    RESET_PENDING,
                     STORAGE_MAJORITY_LOST,
                     STORM_GUARD,
                     TOO_FEW_HOSTS,
@@ -362,18 +381,8 @@ public enum AlertCode implements Message {
     }
 
     @Override
-    public String code() {
-        return code;
-    }
-
-    @Override
-    public String sentence() {
-        return sentence;
-    }
-
-    @Override
-    public String remedy() {
-        return remedy;
+    public Wording wording() {
+        return wording;
     }
 
     @Override

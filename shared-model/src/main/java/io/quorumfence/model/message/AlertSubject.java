@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an alert concerns.
+ * The host and VMs that an alert concerns, which tell operators where to look and keep alerts of one code apart.
  *
  * @param host need not be the host that raises the alert; empty when the alert concerns the whole cell
  */

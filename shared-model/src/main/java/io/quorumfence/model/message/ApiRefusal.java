@@ -2,7 +2,7 @@ package io.quorumfence.model.message;
 
 /** Why a call to a coordinator or an agent was not carried out. These are not verdicts on a start. */
 public enum ApiRefusal implements RefusalCode {
-    BAD_REQUEST("bad-request", "The request is invalid.", "Correct the field that the detail names."),
+    BAD_REQUEST("bad-request", "The request is invalid.", "Correct what the detail names."),
     NOT_FOUND("not-found", "No such resource.", "Check the path against /openapi.yaml."),
     METHOD_NOT_ALLOWED(
             "method-not-allowed", "The path does not support this method.", "Check the method against /openapi.yaml."),
@@ -83,29 +83,15 @@ public enum ApiRefusal implements RefusalCode {
             "Read its log and restart it, or use another coordinator."),
     INTERNAL("internal", "An internal error occurred.", "Read the server's log, and report the error.");
 
-    private final String code;
-    private final String sentence;
-    private final String remedy;
+    private final Wording wording;
 
     ApiRefusal(String code, String sentence, String remedy) {
-        this.code = code;
-        this.sentence = sentence;
-        this.remedy = remedy;
+        wording = new Wording(code, sentence, remedy);
     }
 
     @Override
-    public String code() {
-        return code;
-    }
-
-    @Override
-    public String sentence() {
-        return sentence;
-    }
-
-    @Override
-    public String remedy() {
-        return remedy;
+    public Wording wording() {
+        return wording;
     }
 
     @Override

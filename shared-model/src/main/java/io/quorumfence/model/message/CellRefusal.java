@@ -36,7 +36,7 @@ public enum CellRefusal implements RefusalCode {
     TOO_FEW_OPINIONS(
             "too-few-opinions",
             "Too few hosts confirm that the suspected host is silent.",
-            "Bring more hosts back. For a dead host, run qf host confirm-dead HOST --why TEXT."),
+            "Bring more hosts back. If a host is powered off, run qf host confirm-dead HOST --why TEXT."),
     CLAIM_LOST("claim-lost", "The fence claim was closed before this host could finish it.", "No action is needed."),
     CLAIM_CLOSED("claim-closed", "The fence claim is closed or belongs to another host.", "No action is needed."),
     CLAIMER_UNFIT(
@@ -96,29 +96,15 @@ public enum CellRefusal implements RefusalCode {
             "Retry when qf vms shows them as protected."),
     STILL_IGNORED("still-ignored", "The VM's class is still ignore.", "Run qf vm class VM protected --why TEXT first.");
 
-    private final String code;
-    private final String sentence;
-    private final String remedy;
+    private final Wording wording;
 
     CellRefusal(String code, String sentence, String remedy) {
-        this.code = code;
-        this.sentence = sentence;
-        this.remedy = remedy;
+        wording = new Wording(code, sentence, remedy);
     }
 
     @Override
-    public String code() {
-        return code;
-    }
-
-    @Override
-    public String sentence() {
-        return sentence;
-    }
-
-    @Override
-    public String remedy() {
-        return remedy;
+    public Wording wording() {
+        return wording;
     }
 
     @Override

@@ -39,11 +39,13 @@ public enum HostRefusal implements RefusalCode {
     DISK_IN_USE(
             "disk-in-use",
             "Another VM uses one of this VM's disks, or may still use it.",
-            "Give this VM its own disk, or stop the other VM. If that VM is down and not needed, run qf vm forget."),
+            "Give this VM its own disk, or stop the other VM. If that VM is down and not needed, qf vm forget leaves"
+                    + " it off."),
     FIRMWARE_STATE(
             "firmware-state",
             "The VM's UEFI variables or TPM state cannot be put in place.",
-            "Use another host, or run qf vm forget VM to start without them."),
+            "Use another host. Or run qf vm forget VM to start without them, which loses its boot entries and the"
+                    + " keys in its TPM."),
     NOT_ARMED_IN_TIME(
             "not-armed-in-time",
             "The host could not arm its watchdog in time.",
@@ -86,29 +88,15 @@ public enum HostRefusal implements RefusalCode {
             "The definition that libvirt gave the hook has no UUID.",
             "Check the output of virsh dumpxml for the VM.");
 
-    private final String code;
-    private final String sentence;
-    private final String remedy;
+    private final Wording wording;
 
     HostRefusal(String code, String sentence, String remedy) {
-        this.code = code;
-        this.sentence = sentence;
-        this.remedy = remedy;
+        wording = new Wording(code, sentence, remedy);
     }
 
     @Override
-    public String code() {
-        return code;
-    }
-
-    @Override
-    public String sentence() {
-        return sentence;
-    }
-
-    @Override
-    public String remedy() {
-        return remedy;
+    public Wording wording() {
+        return wording;
     }
 
     @Override

@@ -4,14 +4,24 @@ import org.jspecify.annotations.Nullable;
 
 /** An alert or a refusal in general. Whoever raises it adds a detail that names the host, the VM and the cause. */
 public sealed interface Message permits AlertCode, RefusalCode {
+    record Wording(String code, String sentence, String remedy) {}
+
+    Wording wording();
+
     /** Stable: programs, scenarios and older peers compare it. */
-    String code();
+    default String code() {
+        return wording().code();
+    }
 
     /** What is the matter, in whole sentences. */
-    String sentence();
+    default String sentence() {
+        return wording().sentence();
+    }
 
     /** What an operator does next, in whole sentences. {@code HOST}, {@code VM} and {@code ID} are placeholders. */
-    String remedy();
+    default String remedy() {
+        return wording().remedy();
+    }
 
     /** The section of the manual, as a path from the repository's root with a fragment. */
     String anchor();

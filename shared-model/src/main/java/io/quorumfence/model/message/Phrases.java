@@ -3,14 +3,22 @@ package io.quorumfence.model.message;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lists, counts and spans as they read in a sentence. */
+/** Words lists, counts and spans, so that alerts, refusals and command output read as sentences. */
 public final class Phrases {
     private static final int NAMED_MAX = 4;
 
+    private static final Pattern PLAIN_WORD = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}._-]*");
+
     private Phrases() {}
+
+    /** Whether a name can stand in a command that an operator pastes into a shell. */
+    public static boolean isPlainWord(String name) {
+        return PLAIN_WORD.matcher(name).matches();
+    }
 
     /** "h1", "h1 and h2", "h1, h2 and h3". */
     public static String list(Collection<?> items) {
@@ -27,6 +35,11 @@ public final class Phrases {
     /** "1 VM", "2 VMs". */
     public static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** "1 VM is down", "2 VMs are down". */
+    public static String vms(long number, String singular, String plural) {
+        return count(number, "VM") + " " + agreeing(number, singular, plural);
     }
 
     /** A constant such as STILL_ALIVE, as "still alive". */

@@ -34,7 +34,8 @@ public enum RecoveryRefusal implements RefusalCode {
     CATALOG_BEHIND(
             "catalog-behind",
             "A host changed the VM and failed before the other hosts had the change.",
-            "Boot that host, or define the VM as it last was with qf vm edit VM --force."),
+            "Boot that host if it is down, or define the VM as it last was with qf vm edit VM --force. Naming an"
+                    + " older image there loses the newer data."),
     BLOCK_JOB(
             "block-job",
             "The VM's host failed during a block job, which may have switched its disk.",
@@ -42,12 +43,12 @@ public enum RecoveryRefusal implements RefusalCode {
     NEWER_OVERLAY(
             "newer-overlay",
             "An unknown image lies on top of one of the VM's disks.",
-            "If a backup job made it, move it away and run qf vm retry VM."
-                    + " Define the VM with it only if an external snapshot made it and the VM ran on it."),
+            "If a backup job made it, move it away and run qf vm retry VM. Only if an external snapshot made it and"
+                    + " the VM ran on it, make it the source of that disk with qf vm edit VM."),
     DEFINITION_GONE(
             "definition-gone",
             "The VM's definition disappeared from its host across a reboot, or while it was in doubt.",
-            "If the VM was deleted, run qf vm forget VM. If not, define it again."),
+            "If the VM was deleted, run qf vm forget VM to leave it off. If not, define it again."),
     IMAGE_LOCKED(
             "image-locked",
             "A disk image is still locked by the failed host.",
@@ -59,14 +60,17 @@ public enum RecoveryRefusal implements RefusalCode {
     START_ORDER(
             "start-order",
             "The VM waits for the VMs that it starts after.",
-            "No action is needed. To start it now, run qf vm policy VM --after ''."),
+            "No action is needed. It starts when they are ready, or when its wait times out."),
     GUEST_PANICKED(
             "guest-panicked", "The VM's guest has panicked.", "Wait for its reset, or remove what the detail names."),
     QEMU_UNRESPONSIVE(
             "qemu-unresponsive",
             "The VM's qemu does not answer, so the VM cannot leave its host.",
-            "Remove the cause, or run qf vm stop VM and then qf vm start VM."),
-    GUEST_HUNG("guest-hung", "The VM's guest hangs.", "Wait for its reset, or reset it with virsh reset."),
+            "Remove the cause. Or run qf vm stop VM, which loses the guest's unsaved data, and then qf vm start VM."),
+    GUEST_HUNG(
+            "guest-hung",
+            "The VM's guest hangs.",
+            "Wait for its reset, or reset it with virsh reset. Either loses the guest's unsaved data."),
     HOST_DEGRADED(
             "host-degraded", "The VM runs on a degraded host.", "Repair the host, or make room on one that is sound."),
     JUST_EDITED(
@@ -148,11 +152,12 @@ public enum RecoveryRefusal implements RefusalCode {
     GUEST_STOPPING(
             "guest-stopping",
             "The VM's guest is being shut down.",
-            "Wait, or run qf vm stop VM to stop it by force and leave it off."),
+            "Wait, or run qf vm stop VM to stop it by force and leave it off. That loses the guest's unsaved data."),
     SHUTDOWN_IGNORED(
             "shutdown-ignored",
             "The VM's guest has not shut down for the maintenance of its host.",
-            "Shut it down from inside, or run virsh destroy VM on HOST. To ask it again, run qf vm retry VM."),
+            "Shut it down from inside, or run virsh destroy VM on HOST, which loses its unsaved data. To ask it"
+                    + " again, run qf vm retry VM."),
     MAINTENANCE_RESTART(
             "maintenance-restart",
             "The VM's policy has a drain shut it down, and start it on another host.",
@@ -165,7 +170,10 @@ public enum RecoveryRefusal implements RefusalCode {
             "cell-shutdown",
             "The cell is being shut down.",
             "No action is needed. Until the hosts power off, qf cell shutdown --cancel ends it."),
-    CELL_DISABLED("cell-disabled", "An operator has disabled Quorumfence.", "Run qf cell enable, or use virsh."),
+    CELL_DISABLED(
+            "cell-disabled",
+            "An operator has disabled Quorumfence.",
+            "Run qf vm start VM, or let recovery go on with qf cell enable."),
     CELL_OFF(
             "cell-off",
             "The cell was shut down, and no host that powered off for that has booted again.",
@@ -187,29 +195,15 @@ public enum RecoveryRefusal implements RefusalCode {
             "The VM shares a host with its spread group, or runs on no preferred host.",
             "Run qf cell balance when the hosts are in service.");
 
-    private final String code;
-    private final String sentence;
-    private final String remedy;
+    private final Wording wording;
 
     RecoveryRefusal(String code, String sentence, String remedy) {
-        this.code = code;
-        this.sentence = sentence;
-        this.remedy = remedy;
+        wording = new Wording(code, sentence, remedy);
     }
 
     @Override
-    public String code() {
-        return code;
-    }
-
-    @Override
-    public String sentence() {
-        return sentence;
-    }
-
-    @Override
-    public String remedy() {
-        return remedy;
+    public Wording wording() {
+        return wording;
     }
 
     @Override

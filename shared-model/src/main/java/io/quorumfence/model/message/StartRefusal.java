@@ -30,7 +30,8 @@ public enum StartRefusal implements RefusalCode {
     STORM_GUARD(
             "storm-guard",
             "Too many hosts failed within storm.window, so fencing is held back.",
-            "Look for a common cause. For a dead host, run qf host confirm-dead HOST --why TEXT --override-storm."),
+            "Look for a common cause. If a host is powered off, run qf host confirm-dead HOST --why TEXT"
+                    + " --override-storm."),
     BLOCKLIST_UNCONFIRMED(
             "blocklist-unconfirmed",
             "A fenced host is not confirmed to be on Ceph's blocklist.",
@@ -68,7 +69,8 @@ public enum StartRefusal implements RefusalCode {
     PERMIT_REDEEMED(
             "permit-redeemed",
             "The permit has already been redeemed.",
-            "Start the VM only once. If the start failed, run qf permit end ID --idle."),
+            "Start the VM only once. If the start failed and nothing is starting the VM, run qf permit end ID"
+                    + " --idle."),
     PERMIT_OTHER_VM(
             "permit-other-vm", "The permit is for another VM.", "Redeem the permit that was issued for this VM."),
     PERMIT_OTHER_HOST(
@@ -99,29 +101,15 @@ public enum StartRefusal implements RefusalCode {
             "Another migration of the VM is under way.",
             "Retry when it has ended. An abandoned migration expires in 30 s.");
 
-    private final String code;
-    private final String sentence;
-    private final String remedy;
+    private final Wording wording;
 
     StartRefusal(String code, String sentence, String remedy) {
-        this.code = code;
-        this.sentence = sentence;
-        this.remedy = remedy;
+        wording = new Wording(code, sentence, remedy);
     }
 
     @Override
-    public String code() {
-        return code;
-    }
-
-    @Override
-    public String sentence() {
-        return sentence;
-    }
-
-    @Override
-    public String remedy() {
-        return remedy;
+    public Wording wording() {
+        return wording;
     }
 
     @Override

@@ -13,7 +13,7 @@ import io.quorumfence.model.VmId;
 import java.util.List;
 import java.util.Set;
 
-/** How a command ended that acted on the world. */
+/** Tells the fencing core how a command ended, such as a kill by SSH, so that it never assumes the effect. */
 public sealed interface EffectObservation extends Observation {
 
     record LockAnswered(long work, LockAnswer answer) implements EffectObservation {}
@@ -86,6 +86,9 @@ public sealed interface EffectObservation extends Observation {
     /** FreezeVms has ended. Unless the VMs are verified {@code frozen}, the detail says why. */
     record FreezeFinished(boolean frozen, String detail) implements EffectObservation {}
 
+    /** FreezeVms has met an obstacle, and has touched neither the filter nor a VM. */
+    record FreezeRefused(String obstacle) implements EffectObservation {}
+
     /** ResumeVms has ended. Unless the VMs have {@code resumed}, the detail says why. */
     record ResumeFinished(boolean resumed, String detail) implements EffectObservation {}
 
@@ -119,7 +122,7 @@ public sealed interface EffectObservation extends Observation {
             implements EffectObservation {}
 
     /**
-     * No off of this claim is under way on this host.
+     * No power-off call under this fence claim is under way on this host.
      *
      * @param forGood none will be begun, either
      */

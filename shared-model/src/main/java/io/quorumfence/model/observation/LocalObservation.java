@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the host itself shows. */
+/** News of this host for the fencing core, such as its VMs and watchdog, by which it arms, permits and self-fences. */
 public sealed interface LocalObservation extends Observation {
 
     /** Time has passed; carries nothing. */
@@ -21,7 +21,7 @@ public sealed interface LocalObservation extends Observation {
     /** In journals of agents that lengthened their lease for a restart. The core ignores it. */
     record Leaving() implements LocalObservation {}
 
-    /** The host is being shut down: this life has no successor in this boot, unless somebody begins one. */
+    /** The host is being shut down: this incarnation has no successor in this boot, unless somebody begins one. */
     record GoingDown(Optional<Long> cellOrder) implements LocalObservation {}
 
     /**
@@ -90,7 +90,7 @@ public sealed interface LocalObservation extends Observation {
         public static final BlocklistChecked NOTHING = new BlocklistChecked(0, CephRoutes.NONE, false);
     }
 
-    /** Ceph has a lasting entry for every address of this claim's suspect. */
+    /** Ceph has a lasting entry for every address of this fence claim's suspect. */
     record BlocklistConfirmed(FenceToken token) implements LocalObservation {}
 
     /**
@@ -161,12 +161,19 @@ public sealed interface LocalObservation extends Observation {
      * The keeper's shared memory, read periodically.
      *
      * @param feeding the keeper is alive and its watchdog is open
-     * @param latchedCounter highest incarnation counter it has latched, 0 if none
+     * @param latchedCounter highest incarnation counter that has expired for good in the keeper, 0 if none
      * @param watchdogNs the timeout that the device reports
      * @param leads the keeper stops feeding before the expiry, by the lead of this agent's configuration
      * @param lateNs how long after that timeout the device may reset the host; empty in older journals
+     * @param idleNumber not 0, and present while the watchdog idles or may begin to. It then resets nothing in time
      */
-    record KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs, boolean leads, Optional<Long> lateNs)
+    record KeeperSeen(
+            boolean feeding,
+            long latchedCounter,
+            long watchdogNs,
+            boolean leads,
+            Optional<Long> lateNs,
+            Optional<Long> idleNumber)
             implements LocalObservation {}
 
     /** From an operator's command, or from a peer that has had it. */

@@ -14,7 +14,10 @@ import io.quorumfence.model.VmList;
 import io.quorumfence.record.CellRecord;
 import java.util.List;
 
-/** What peers sent; datagrams arrive verified (MAC, cell) and HTTP answers authenticated. */
+/**
+ * What peers sent, by which the fencing core renews its lease, suspects hosts and fences them. Datagrams arrive
+ * verified (MAC, cell) and HTTP answers authenticated.
+ */
 public sealed interface PeerObservation extends Observation {
 
     record AckRequestArrived(PlaneId plane, AckRequest request) implements PeerObservation {}
@@ -51,10 +54,10 @@ public sealed interface PeerObservation extends Observation {
     /** A peer has answered this host's {@link VmsReported report} with the newest record that it knows. */
     record RecordHeard(CellRecord record) implements PeerObservation {}
 
-    /** How far the peer's shell has come, by the attempt it was asked for. */
+    /** How far a peer has come with the SSH fencing that this host asked of it in this attempt. */
     record ShellAnswered(HostId peer, long work, long attempt, ShellAnswer answer) implements PeerObservation {}
 
-    /** The question for a shell got no answer; whether it arrived is not known. */
+    /** The request to fence by SSH got no answer; whether it arrived is not known. */
     record ShellCallFailed(HostId peer, long work, long attempt, String detail) implements PeerObservation {}
 
     /** An opinion or promise call failed or timed out; proves nothing. */

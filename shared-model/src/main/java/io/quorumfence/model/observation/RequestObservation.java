@@ -11,15 +11,15 @@ import io.quorumfence.record.PermitBasis;
 import java.util.List;
 import java.util.Optional;
 
-/** A question that came in over HTTP; each is answered by exactly one {@code Reply} command. */
+/** A question over HTTP, from the hook or from recovery. Exactly one {@code Reply} command answers each. */
 public sealed interface RequestObservation extends Observation {
     ReplyId reply();
 
-    /** Peer: have you seen this life of the suspect lately? */
+    /** Peer: have you seen this incarnation of the suspect lately? */
     record OpinionAsked(ReplyId reply, HostId asker, HostId suspect, Incarnation life) implements RequestObservation {}
 
     /**
-     * Peer: be bound by this claim.
+     * Peer: promise not to acknowledge the suspect of this fence claim any more.
      *
      * @param record the decided record that shows it, if the asker doubts that this host can read it
      */
@@ -27,7 +27,7 @@ public sealed interface RequestObservation extends Observation {
             implements RequestObservation {}
 
     /**
-     * Peer: send your shell in place of mine, which reaches nobody.
+     * Peer: fence the suspect by SSH in my place, because I cannot reach it.
      *
      * @param attempt of the asker, under this claim
      * @param echo this host's own clock, from an acknowledgement to the asker
@@ -94,12 +94,12 @@ public sealed interface RequestObservation extends Observation {
     record ReleaseAsked(ReplyId reply, String caller, String by, String why) implements RequestObservation {}
 
     /**
-     * Operator: this life of another host is dead.
+     * Operator: this incarnation of another host is dead.
      *
      * @param caller name in the certificate of whoever called
      * @param by the person, as that caller says
-     * @param life the life that the person was shown
-     * @param overridesStorm whether the claim may be made although the storm guard is shut
+     * @param life the incarnation that the person was shown
+     * @param overridesStorm whether the fence claim may be made although the storm guard's limit is reached
      */
     record ConfirmDeadAsked(
             ReplyId reply, String caller, String by, String why, HostId host, Incarnation life, boolean overridesStorm)
@@ -114,7 +114,7 @@ public sealed interface RequestObservation extends Observation {
     record ClassAsked(ReplyId reply, String caller, VmId vm, boolean ignore, String by, String why)
             implements RequestObservation {}
 
-    /** Gate: hosts that a caller has vetted, in his order: of all siblings they are asked for a shell first. */
+    /** Gate: ask these peers first, in this order, if one has to fence the suspect by SSH in this host's place. */
     record SiblingsNamed(ReplyId reply, HostId suspect, List<HostId> siblings) implements RequestObservation {
         public SiblingsNamed {
             siblings = List.copyOf(siblings);

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Results of storage operations, one for every storage command, in the order of the lane. Lists and maps are empty when
- * the operation failed. A member whose block is unknown is in the map with an unreadable slot.
+ * Results of storage operations, one for every storage command, in the order of the worker. Lists and maps are empty
+ * when the operation failed. A member whose block is unknown is in the map with an unreadable slot.
  */
 public sealed interface StorageObservation extends Observation {
     StorageId storage();
 
     /**
-     * The lane's process holds its lock and can work.
+     * The worker's process holds its lock and can work.
      *
      * @param ballotRoom bytes that a ballot block of this storage holds; a migration raises it
      * @param beatVms how many VMs a beat there lists; empty in the journals of the first release
@@ -27,7 +27,7 @@ public sealed interface StorageObservation extends Observation {
     record LaneOpened(StorageId storage, int ballotRoom, Optional<Integer> beatVms) implements StorageObservation {}
 
     /**
-     * The lane cannot work: a predecessor holds it, or its process died. The shell tries again by itself.
+     * The worker cannot work: a predecessor holds it, or its process died. The adapter tries again by itself.
      *
      * @param forGood not before this process ends; the storage has answered, and is not what it was
      */

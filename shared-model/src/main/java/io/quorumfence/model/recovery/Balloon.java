@@ -2,7 +2,7 @@ package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.recovery.Requirement.BalloonSize;
 
-/** Reads a VM's {@link BalloonSize}. A VM whose balloon cannot be relied on has none. Pure. */
+/** Tells placement what memory a VM takes on a new host. Only a reliable balloon has a {@link BalloonSize}. Pure. */
 public final class Balloon {
     private Balloon() {}
 

@@ -4,8 +4,9 @@ import io.quorumfence.model.VmId;
 import java.util.List;
 
 /**
- * The catalog changes of one host that some other host has not confirmed. The host writes them into its beats, so
- * that the survivors of its failure can tell which of their entries are behind. No fencing decision reads them.
+ * The catalog changes of one host that some other host has not confirmed. The host writes a <i>mark</i> for each, the
+ * VM and its entry's version, into its beats, so that the survivors of its failure can tell which of their entries are
+ * behind. No fencing decision reads them.
  *
  * @param newest the newest change first
  * @param omitted the stamp of the newest unconfirmed change that is not listed; 0 if all are listed. Below 0, only

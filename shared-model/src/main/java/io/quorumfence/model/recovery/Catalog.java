@@ -53,8 +53,8 @@ public final class Catalog {
     private final PoliciesInForce inForce = new PoliciesInForce(policies::find);
     private final CatalogTable<VmId, StoredVm> stored =
             new CatalogTable<>(sequence, StoredVm::vm, (StoredVm one, StoredVm other) -> one.merged(other));
-    private final CatalogTable<VmId, Life> lives =
-            new CatalogTable<>(sequence, Life::vm, (Life one, Life other) -> one.merged(other));
+    private final CatalogTable<VmId, Lifetime> lives =
+            new CatalogTable<>(sequence, Lifetime::vm, (Lifetime one, Lifetime other) -> one.merged(other));
     private final CatalogTable<HostId, Progress> forgotten = progress();
     private final Tombstones tombstones = new Tombstones(this, sequence, reached, forgotten);
 
@@ -204,7 +204,7 @@ public final class Catalog {
             List<Progress> reached,
             List<Progress> omitted,
             @Nullable List<Spread> spread,
-            @Nullable Lives lives,
+            @Nullable Lifetimes lives,
             @Nullable Boolean more) {
         public Sync(
                 List<Change> announced, List<Progress> reached, List<Progress> omitted, @Nullable List<Spread> spread) {
@@ -221,7 +221,7 @@ public final class Catalog {
             omitted = List.copyOf(omitted);
         }
 
-        public List<Life> begun() {
+        public List<Lifetime> begun() {
             return lives == null ? List.of() : lives.begun();
         }
 
@@ -241,14 +241,14 @@ public final class Catalog {
      * What lets a replica do without tombstones.
      *
      * @param begun of the VMs whose rows come with it
-     * @param forgotten the replica has had every life that these hosts began up to here, and may have forgotten some.
-     *     A row also says that its host's agent knows of lives
+     * @param forgotten the replica has had every lifetime that these hosts began up to here, and may have forgotten
+     *     some. A row also says that its host's agent knows of lifetimes
      * @param kept all VMs that the replica has; null unless it has forgotten some since the reader last asked
      */
-    public record Lives(
-            List<Life> begun,
+    public record Lifetimes(
+            List<Lifetime> begun,
             List<Progress> forgotten,
-            @Nullable List<Life> kept) {}
+            @Nullable List<Lifetime> kept) {}
 
     /** Some changes, and the position from which the next ones follow. That is negative while more are waiting. */
     public record Page(Changes changes, long next) {}
@@ -324,7 +324,7 @@ public final class Catalog {
                         reached.since(seen),
                         omitted.since(seen),
                         spread.since(seen),
-                        new Lives(lives.since(seen), forgotten.since(seen), null),
+                        new Lifetimes(lives.since(seen), forgotten.since(seen), null),
                         null),
                 starts,
                 origins.since(seen),
@@ -346,10 +346,10 @@ public final class Catalog {
             wanted().stream().limit(PAGE_ROWS).forEach(entry -> ids.add(entry.vm()));
         }
         long told = Math.max(0, position);
-        List<Life> kept = isLast && tombstones.hasForgottenSince(told)
+        List<Lifetime> kept = isLast && tombstones.hasForgottenSince(told)
                 ? touched.since(0).stream()
-                        .flatMap(vm -> life(vm).stream())
-                        .map(life -> new Life(life.vm(), life.by(), life.stamp(), 0))
+                        .flatMap(vm -> lifetime(vm).stream())
+                        .map(lifetime -> new Lifetime(lifetime.vm(), lifetime.by(), lifetime.stamp(), 0))
                         .toList()
                 : null;
         Sync sync = new Sync(
@@ -357,7 +357,7 @@ public final class Catalog {
                 isLast ? reached.since(told) : List.of(),
                 omitted.since(seen),
                 spread.since(seen),
-                new Lives(lives.of(ids), isLast ? forgotten.since(kept == null ? told : 0) : List.of(), kept),
+                new Lifetimes(lives.of(ids), isLast ? forgotten.since(kept == null ? told : 0) : List.of(), kept),
                 isLast ? null : true);
         Changes changes = new Changes(
                 vms.of(ids),
@@ -463,7 +463,7 @@ public final class Catalog {
             return;
         }
         VmRows tombstone = rows.ended();
-        merge(tombstone.life().orElseThrow());
+        merge(tombstone.lifetime().orElseThrow());
         merge(tombstone.stored());
         Optional.ofNullable(tombstone.entry()).ifPresent(this::merge);
         ended.accept(rows.vm());
@@ -521,26 +521,27 @@ public final class Catalog {
     }
 
     /** A reader may have forgotten the VM's settings with its tombstone, so it gets them again. */
-    public void merge(Life life) {
-        if (lives.lacks(life)) {
-            boolean wasDeleted = isDeleted(life.vm());
-            lives.merge(life);
-            touch(life.vm());
+    public void merge(Lifetime lifetime) {
+        if (lives.lacks(lifetime)) {
+            boolean wasDeleted = isDeleted(lifetime.vm());
+            lives.merge(lifetime);
+            touch(lifetime.vm());
             if (wasDeleted) {
-                origins.repeat(life.vm());
-                PoliciesInForce.allRowIds(life.vm()).forEach(policies::repeat);
+                origins.repeat(lifetime.vm());
+                PoliciesInForce.allRowIds(lifetime.vm()).forEach(policies::repeat);
             }
         }
     }
 
     /** Empty if this replica has nothing of the VM but an announcement. */
-    public Optional<Life> life(VmId vm) {
-        return rows(vm).life();
+    public Optional<Lifetime> lifetime(VmId vm) {
+        return rows(vm).lifetime();
     }
 
-    /** The VM's announcement and life, as they go with its other rows. */
+    /** The VM's announcement and lifetime, as they go with its other rows. */
     public Sync syncOf(List<VmId> ids) {
-        return new Sync(announced.of(ids), List.of(), List.of(), null, new Lives(lives.of(ids), List.of(), null), null);
+        return new Sync(
+                announced.of(ids), List.of(), List.of(), null, new Lifetimes(lives.of(ids), List.of(), null), null);
     }
 
     /** Whether this replica has the VM, or its tombstone. */
@@ -711,7 +712,7 @@ public final class Catalog {
         return Stream.of(
                         vm(vm).map(VmEntry::stamp).stream(),
                         announced.find(vm).map(Change::stamp).stream(),
-                        lives.find(vm).map(Life::stamp).stream(),
+                        lives.find(vm).map(Lifetime::stamp).stream(),
                         forgotten.since(0).stream().map(Progress::stamp),
                         omitted.since(0).stream().map(Progress::stamp),
                         unheardReruns().map(Spread::rerunUpTo))
@@ -731,6 +732,10 @@ public final class Catalog {
         if (dependencies == null || dependenciesSequence != changedAt) {
             dependencies = new Dependencies(
                     vms.of(living),
+                    living.stream()
+                            .filter(vm -> vm(vm).isEmpty())
+                            .flatMap(vm -> described(vm).stream())
+                            .toList(),
                     this::policy,
                     word -> stoppedNamed(word).stream()
                             .flatMap(vm -> described(vm).stream())
@@ -881,18 +886,6 @@ public final class Catalog {
     /** The operator's policy over that of the VM's metadata. */
     public VmPolicy policy(VmEntry entry) {
         return inForce.of(entry, policies.changedAt());
-    }
-
-    /** Whether nothing in the catalog keeps the VM from a restart on this host. */
-    public boolean mayRestartOn(VmId vm, HostId host) {
-        return !isDrained(host)
-                && vm(vm).stream().allMatch(entry -> {
-                    VmPolicy policy = policy(entry);
-                    return policy.restartOrDefault()
-                            && (entry.tie(policy).isEmpty() || entry.home().equals(host))
-                            && (policy.hostsOrDefault().isEmpty()
-                                    || policy.hostsOrDefault().contains(host));
-                });
     }
 
     /** Whether a VM that ran on this host has since started on another, or shall stay down. */

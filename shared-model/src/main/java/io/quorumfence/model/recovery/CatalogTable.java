@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
-/** The rows of one kind in a {@link Catalog}, by key and in the order of their last changes. */
+/** The rows of one kind in a {@link Catalog}, also ordered by change, so that other replicas can fetch only news. */
 final class CatalogTable<K extends Comparable<K>, V> {
     /** Numbers the changes of all tables of a catalog. */
     static final class Sequence {

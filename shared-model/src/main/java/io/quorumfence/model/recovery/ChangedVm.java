@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A running VM that libvirt has changed so lately that the catalog may lag behind.
+ * A running VM whose images libvirt has changed so lately that the catalog may lag behind. The check before a start
+ * uses it to refuse a second VM on one of those images.
  *
  * @param images as libvirt names them; files and devices have no ids
  */

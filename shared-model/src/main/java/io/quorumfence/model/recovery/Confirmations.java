@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/** Whose changes each agent has, by that agent's own feed. Not thread-safe. */
+/** Which catalog changes each agent has, by its own feed, so that the planner can tell who lags. Not thread-safe. */
 public final class Confirmations {
 
     private final Map<HostId, Map<HostId, Long>> reached = new HashMap<>();

@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Which VMs each VM starts after, in one state of the catalog. */
+/** Which VMs each VM's policy has it start after, in one state of the catalog. Starts wait for them. */
 public final class Dependencies {
     private final Map<String, VmEntry> byUuid = new HashMap<>();
     private final Map<String, List<VmEntry>> byName = new HashMap<>();
@@ -22,18 +23,22 @@ public final class Dependencies {
     private final Map<VmId, List<String>> problems = new HashMap<>();
     private final Set<VmId> awaited = new HashSet<>();
 
+    private final Function<VmEntry, VmPolicy> policies;
     private final Function<String, List<VmEntry>> unstarted;
     private final Function<String, List<VmEntry>> deleted;
 
     /**
+     * @param neverRun the VMs that have only a definition, as all have after a restore
      * @param unstarted finds the VMs that have never run, by name or UUID
      * @param deleted finds the tombstones, which are not among the entries
      */
     Dependencies(
             List<VmEntry> entries,
+            List<VmEntry> neverRun,
             Function<VmEntry, VmPolicy> policies,
             Function<String, List<VmEntry>> unstarted,
             Function<String, List<VmEntry>> deleted) {
+        this.policies = policies;
         this.deleted = deleted;
         this.unstarted = unstarted;
         for (VmEntry entry : entries) {
@@ -41,7 +46,7 @@ public final class Dependencies {
             byName.computeIfAbsent(entry.profile().name(), name -> new ArrayList<>())
                     .add(entry);
         }
-        for (VmEntry entry : entries) {
+        for (VmEntry entry : Stream.concat(entries.stream(), neverRun.stream()).toList()) {
             for (String word : policies.apply(entry).afterOrDefault()) {
                 List<VmEntry> found = find(word);
                 named.computeIfAbsent(entry.vm(), vm -> new ArrayList<>()).addAll(found);
@@ -64,6 +69,24 @@ public final class Dependencies {
     /** The VMs that this one starts after. Unknown names and those that close a cycle are left out. */
     public List<VmEntry> of(VmId vm) {
         return followed.getOrDefault(vm, List.of());
+    }
+
+    /** The longest that the VM can wait: in a chain, each VM's timeout begins when the one before it has ended. */
+    public long longestWaitNs(VmEntry entry) {
+        return longestWaitNs(entry, new HashMap<>());
+    }
+
+    private long longestWaitNs(VmEntry entry, Map<VmId, Long> known) {
+        Long waitNs = known.get(entry.vm());
+        if (waitNs == null) {
+            waitNs = of(entry.vm()).stream()
+                    .mapToLong(other -> policies.apply(entry).afterTimeoutNs() + longestWaitNs(other, known))
+                    .map(sumNs -> Math.min(sumNs, TimeUnit.DAYS.toNanos(1)))
+                    .max()
+                    .orElse(0);
+            known.put(entry.vm(), waitNs);
+        }
+        return waitNs;
     }
 
     /** Why names were left out. */

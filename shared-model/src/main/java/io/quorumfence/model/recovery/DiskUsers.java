@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which VMs use each disk. The catalog keeps it current, so that a lookup does not depend on the number of VMs. */
+/**
+ * Which VMs use each disk, to find two that must not run together. The catalog keeps it current, so that a lookup does
+ * not depend on the number of VMs.
+ */
 public final class DiskUsers {
     /** Begins the need of a disk that is neither a path nor a volume. Different local disks can have the same one. */
     private static final String DEVICE = "device ";

@@ -3,7 +3,7 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.VmId;
 import java.util.Map;
 
-/** What a hypervisor tells an agent about its guests. */
+/** What a hypervisor tells an agent about its guests, from which it finds the panicked, hung and ready ones. */
 public final class GuestStates {
     private GuestStates() {}
 

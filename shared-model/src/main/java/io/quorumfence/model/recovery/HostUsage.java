@@ -4,7 +4,8 @@ import io.quorumfence.model.VmId;
 import java.util.List;
 
 /**
- * What a host and its VMs use, as the host's agent measures it. CPU loads are smoothed over about a minute.
+ * What a host and its VMs use, as the host's agent measures it. The planner weighs hosts by it, and the API shows it to
+ * operators. CPU loads are smoothed over about a minute.
  *
  * @param cpuPercent 0 to 100, of all the host's CPUs
  * @param vms the running VMs that the agent could measure

@@ -1,6 +1,8 @@
 package io.quorumfence.model.recovery;
 
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,8 +19,8 @@ import java.util.function.LongSupplier;
  * off brings none back and no wall clock decides about a deadline. Not thread-safe.
  */
 public final class IntentBook {
-    /** The agent's route that takes {@link Shared}. */
-    public static final String SHARE = "/v1/recovery/intents";
+    public static final AgentEndpoint<Shared, Receipt> SHARE =
+            AgentEndpoint.of("/v1/recovery/intents", Shared.class, Receipt.class);
 
     private static final int KEPT_MAX = 2_000;
     /** Longer than any deadline. */
@@ -109,6 +111,13 @@ public final class IntentBook {
     /** Whether an operator has stopped this run, or is doing so. The catalog may have lost that with the VM's host. */
     public boolean stops(VmId vm, long run, long nowNs) {
         return inForce(vm, nowNs).map(intent -> isStopOf(intent, run)).orElseGet(() -> hasStopped(vm, run));
+    }
+
+    /** Whether an operator waits for the VM to start. */
+    public boolean starts(VmId vm, long nowNs) {
+        return inForce(vm, nowNs)
+                .filter(intent -> intent.goal() == VmIntent.Goal.START)
+                .isPresent();
     }
 
     /** Whether that stop has succeeded. */

@@ -1,18 +1,21 @@
 package io.quorumfence.model.recovery;
 
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What coordinators and agents exchange about stopped VMs.  No definitions. */
+/** The calls by which a coordinator has agents look at, move or discard a stopped VM. None carries a definition. */
 public final class InventoryCalls {
-    /** Takes an {@link Inquiry}. */
-    public static final String INQUIRE = "/v1/recovery/inquire";
+    public static final AgentEndpoint<Inquiry, Receipt> INQUIRE =
+            AgentEndpoint.of("/v1/recovery/inquire", Inquiry.class, Receipt.class);
 
-    /** Takes a {@link RecoveryCalls.Run}: the VM that is stopped after this run leaves the catalog and all hosts. */
-    public static final String DISCARD = "/v1/recovery/discard";
+    /** The VM that is stopped after this run leaves the catalog and all hosts. */
+    public static final AgentEndpoint<RecoveryCalls.Run, Receipt> DISCARD =
+            AgentEndpoint.of("/v1/recovery/discard", RecoveryCalls.Run.class, Receipt.class);
 
     /** An agent starts and receives nothing for an inquiry that has not been repeated for this long. */
     public static final long INQUIRY_NS = TimeUnit.SECONDS.toNanos(6);

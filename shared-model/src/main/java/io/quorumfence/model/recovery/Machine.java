@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a VM is made of. It holds no secret.
+ * What a VM is made of, so that other hosts can check before a failover whether they could run it. Holds no secret.
  *
  * @param home the host that described it: the one that ran it, or the one where its owner edited it since
  * @param stored digest of its stored definition; empty for a transient VM
@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param hold why this description may not be what the VM last was; null if there is no such doubt
  * @param overlaysIgnored an operator has said that the images found on top of its disks do not matter
  * @param leftovers images that have left its disk chains, and the files of its backup jobs
+ * @param failsTrial true if the host that runs it refuses its trial definition, which thus says nothing about the VM;
+ *     otherwise null
  */
 public record Machine(
         HostId home,
@@ -26,6 +28,7 @@ public record Machine(
         @Nullable Hold hold,
         boolean overlaysIgnored,
         List<Leftover> leftovers,
+        @Nullable Boolean failsTrial,
         UnknownFields unknown) {
     /** An image that the VM no longer uses, as long as nobody modifies it. */
     public record Leftover(String path, long modifiedNs) {
@@ -82,7 +85,17 @@ public record Machine(
             @Nullable Hold hold,
             boolean overlaysIgnored,
             List<Leftover> leftovers) {
-        this(home, stored, parts, hasFirmwareState, hasSnapshots, hold, overlaysIgnored, leftovers, UnknownFields.NONE);
+        this(
+                home,
+                stored,
+                parts,
+                hasFirmwareState,
+                hasSnapshots,
+                hold,
+                overlaysIgnored,
+                leftovers,
+                null,
+                UnknownFields.NONE);
     }
 
     public Machine on(HostId host) {
@@ -104,6 +117,11 @@ public record Machine(
         return copy(home, parts, reason, false);
     }
 
+    public Machine failingTrial() {
+        return new Machine(
+                home, stored, parts, hasFirmwareState, hasSnapshots, hold, overlaysIgnored, leftovers, true, unknown);
+    }
+
     /** Without its hold. */
     public Machine released(boolean ignoreOverlays) {
         return copy(home, parts, null, ignoreOverlays);
@@ -116,7 +134,8 @@ public record Machine(
     }
 
     private Machine copy(HostId host, List<Part> all, @Nullable Hold doubt, boolean ignores) {
-        return new Machine(host, stored, all, hasFirmwareState, hasSnapshots, doubt, ignores, leftovers, unknown);
+        return new Machine(
+                host, stored, all, hasFirmwareState, hasSnapshots, doubt, ignores, leftovers, failsTrial, unknown);
     }
 
     public boolean isHeldFor(String code) {

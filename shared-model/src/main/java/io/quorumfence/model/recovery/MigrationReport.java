@@ -3,6 +3,7 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.VmId;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,9 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param transfers the outgoing migrations that have begun to send memory
  * @param links the host's networks, in the order of its configuration
  * @param sizes the running VMs whose size is known; count any other VM with its configured memory
+ * @param refusals the running VMs that the host's libvirt or qemu would not migrate anywhere; null from 0.6
  */
-public record MigrationReport(List<Transfer> transfers, List<Link> links, List<Size> sizes) {
-    public static final MigrationReport EMPTY = new MigrationReport(List.of(), List.of(), List.of());
+public record MigrationReport(
+        List<Transfer> transfers,
+        List<Link> links,
+        List<Size> sizes,
+        @Nullable List<RecoveryCalls.Obstacle> refusals) {
+    public static final MigrationReport EMPTY = new MigrationReport(List.of(), List.of(), List.of(), null);
 
     public MigrationReport {
         transfers = List.copyOf(transfers);
@@ -62,6 +68,15 @@ public record MigrationReport(List<Transfer> transfers, List<Link> links, List<S
 
     public Optional<Transfer> transfer(VmId vm) {
         return transfers.stream().filter(transfer -> transfer.vm.equals(vm)).findFirst();
+    }
+
+    /** Completes "the host ...". */
+    public Optional<String> refusal(VmId vm) {
+        return Stream.ofNullable(refusals)
+                .flatMap(List::stream)
+                .filter(refusal -> refusal.vm().equals(vm))
+                .map(RecoveryCalls.Obstacle::why)
+                .findFirst();
     }
 
     /** @param plane empty for the first network, as in {@link RecoveryCalls.Migrate} */

@@ -26,6 +26,8 @@ public record Part(
     public static final String PATH = "path ";
     public static final String CPU = "cpu ";
     public static final String SECRET = "secret ";
+    /** Begins the need of an address on which a console listens. Any address in its network will do. */
+    public static final String ADDRESS = "address ";
     /** Begins the id of a file on a server, which goes on with {@code SERVER:/PATH}. */
     public static final String EXPORT = "export ";
     /** Begins the id of a file's contents, which goes on with {@code SIZE:DIGEST}. */
@@ -50,6 +52,11 @@ public record Part(
 
         public boolean needsIdentity() {
             return compareTo(SAME) >= 0;
+        }
+
+        /** A disk or a backing file. */
+        public boolean isImage() {
+            return writesDisk() || this == BACKING;
         }
 
         public boolean writesDisk() {
@@ -81,25 +88,25 @@ public record Part(
      * @param flaw empty if it is there; never a result of comparing
      * @param why what its storage says about the flaw; may be empty
      */
-    public record Sight(Optional<Flaw> flaw, List<String> ids, String why, Map<VolumeFact, String> facts) {
-        public Sight(Optional<Flaw> flaw, List<String> ids) {
+    public record View(Optional<Flaw> flaw, List<String> ids, String why, Map<VolumeFact, String> facts) {
+        public View(Optional<Flaw> flaw, List<String> ids) {
             this(flaw, ids, "", Map.of());
         }
 
-        public Sight flawed(Flaw found, String reason) {
-            return new Sight(Optional.of(found), ids, reason, facts);
+        public View flawed(Flaw found, String reason) {
+            return new View(Optional.of(found), ids, reason, facts);
         }
 
-        public Sight with(Map<VolumeFact, String> found) {
-            return new Sight(flaw, ids, why, found);
+        public View with(Map<VolumeFact, String> found) {
+            return new View(flaw, ids, why, found);
         }
 
-        public static Sight present(List<String> ids) {
-            return new Sight(Optional.empty(), ids);
+        public static View present(List<String> ids) {
+            return new View(Optional.empty(), ids);
         }
 
-        public static Sight of(Flaw flaw) {
-            return new Sight(Optional.of(flaw), List.of());
+        public static View of(Flaw flaw) {
+            return new View(Optional.of(flaw), List.of());
         }
     }
 
@@ -155,13 +162,13 @@ public record Part(
         return use.needsIdentity() && ids.isEmpty();
     }
 
-    public Optional<Flaw> flawIn(Sight sight) {
-        boolean isThere = sight.flaw().filter(flaw -> flaw != Flaw.SLOW).isEmpty();
-        if (!isThere || ids.isEmpty() || !Collections.disjoint(ids, sight.ids())) {
-            return sight.flaw();
+    public Optional<Flaw> flawIn(View view) {
+        boolean isThere = view.flaw().filter(flaw -> flaw != Flaw.SLOW).isEmpty();
+        if (!isThere || ids.isEmpty() || !Collections.disjoint(ids, view.ids())) {
+            return view.flaw();
         }
         return Optional.of(
-                Collections.disjoint(exportedPaths(ids), exportedPaths(sight.ids()))
+                Collections.disjoint(exportedPaths(ids), exportedPaths(view.ids()))
                         ? Flaw.DIFFERENT
                         : Flaw.OTHER_SERVER);
     }
@@ -196,7 +203,7 @@ public record Part(
                 });
     }
 
-    /** The same, with the reason of a {@link Sight}. */
+    /** The same, with the reason of a {@link View}. */
     public Optional<String> objection(Flaw flaw, boolean hostIsNamed, String why) {
         return objection(flaw, hostIsNamed).map(text -> why.isEmpty() ? text : text + ": " + why);
     }
@@ -207,6 +214,9 @@ public record Part(
         }
         if (need.startsWith(Vitals.NETWORK)) {
             return "does not see " + need + " or its bridge";
+        }
+        if (need.startsWith(ADDRESS)) {
+            return "is not in the network of " + need + ", on which its console listens";
         }
         return label().equals(need) ? "does not see " + need : "cannot run " + label();
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A TCP port on which a VM or another program listens.
+ * A TCP port on which a VM or another program listens. A VM cannot start on a host where its fixed port is taken.
  *
  * @param address as {@link java.net.InetAddress#getHostAddress} prints it
  * @param number 0 for an automatic port of a VM that does not run

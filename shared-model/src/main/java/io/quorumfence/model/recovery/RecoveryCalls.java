@@ -1,30 +1,44 @@
 package io.quorumfence.model.recovery;
 
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a coordinator posts to an agent for recovery. None of these messages carries a VM's definition. */
 public final class RecoveryCalls {
-    public static final String POLL = "/v1/recovery/poll";
-    public static final String START = "/v1/recovery/start";
-    public static final String MIGRATE = "/v1/recovery/migrate";
-    public static final String EDIT = "/v1/recovery/edit";
+    public static final AgentEndpoint<Poll, Report> POLL =
+            AgentEndpoint.of("/v1/recovery/poll", Poll.class, Report.class);
+    public static final AgentEndpoint<Start, Receipt> START =
+            AgentEndpoint.of("/v1/recovery/start", Start.class, Receipt.class);
+    public static final AgentEndpoint<Migrate, Receipt> MIGRATE =
+            AgentEndpoint.of("/v1/recovery/migrate", Migrate.class, Receipt.class);
+    public static final AgentEndpoint<Edit, Receipt> EDIT =
+            AgentEndpoint.of("/v1/recovery/edit", Edit.class, Receipt.class);
 
-    /** Takes a {@link Run} that {@link Vitals#ailing} lists. The agent checks the guest again. May be repeated. */
-    public static final String RESET = "/v1/recovery/reset";
+    /** For a run that {@link Vitals#ailing} lists. The agent checks the guest again. May be repeated. */
+    public static final AgentEndpoint<Run, Receipt> RESET =
+            AgentEndpoint.of("/v1/recovery/reset", Run.class, Receipt.class);
 
-    /** Takes a {@link MemoryLimit}. */
-    public static final String MEMORY = "/v1/recovery/memory";
+    public static final AgentEndpoint<MemoryLimit, Receipt> MEMORY =
+            AgentEndpoint.of("/v1/recovery/memory", MemoryLimit.class, Receipt.class);
 
-    /** Takes the {@link Shutdown} that the agent has reported: no more VMs will leave. May be repeated. */
-    public static final String PROCEED = "/v1/recovery/proceed";
+    /** No more VMs will leave before the shutdown that the agent has reported. May be repeated. */
+    public static final AgentEndpoint<Shutdown, Receipt> PROCEED =
+            AgentEndpoint.of("/v1/recovery/proceed", Shutdown.class, Receipt.class);
 
-    /** Takes {@link Alerts}, also where recovery is off. */
-    public static final String RAISE = "/v1/recovery/alerts";
+    /** Also where recovery is off. */
+    public static final AgentEndpoint<Destinations, Receipt> DESTINATIONS =
+            AgentEndpoint.of("/v1/recovery/destinations", Destinations.class, Receipt.class);
+
+    /** Also where recovery is off. */
+    public static final AgentEndpoint<Alerts, Receipt> RAISE =
+            AgentEndpoint.of("/v1/recovery/alerts", Alerts.class, Receipt.class);
 
     /** Begins the request id of a permit that its destination's agent redeems, uses and ends by itself. */
     public static final String REQUEST_PREFIX = "qf-recovery:";
@@ -68,6 +82,32 @@ public final class RecoveryCalls {
 
     /** Recovery places VMs on the host only while their configured memory adds up to no more than this. */
     public record MemoryLimit(long commitMiB) {}
+
+    /**
+     * What the planner or the cloud would do with the VMs of a host whose disks fail or hang. It counts for seconds.
+     *
+     * @param restarts the VMs with such a disk that would be restarted after a stop
+     * @param migrations the other VMs that would migrate away before a reset of the host
+     */
+    public record Destinations(List<Destination> restarts, List<VmId> migrations) {
+        public static final Duration PERIOD = Duration.ofSeconds(2);
+
+        /** Keeps a request within the size that agents accept. */
+        private static final int VMS_PER_CALL = 100;
+
+        /** As many messages as it takes; none if no VM has a destination. */
+        public static List<Destinations> of(List<Destination> restarts, List<VmId> migrations) {
+            return IntStream.iterate(
+                            0, from -> from < Math.max(restarts.size(), migrations.size()), from -> from + VMS_PER_CALL)
+                    .mapToObj(from -> new Destinations(
+                            restarts.stream().skip(from).limit(VMS_PER_CALL).toList(),
+                            migrations.stream().skip(from).limit(VMS_PER_CALL).toList()))
+                    .toList();
+        }
+    }
+
+    /** Hosts that could take the VM; empty if a cloud chooses among all. */
+    public record Destination(VmId vm, List<HostId> hosts) {}
 
     /** One alert. */
     public record Notice(String code, String text) {}
@@ -119,7 +159,8 @@ public final class RecoveryCalls {
      * @param findings the parts that have a flaw here
      * @param shutOff names of the VMs that are defined here and do not run; listed only while the host is drained
      * @param vitals null if the agent does not watch them
-     * @param direct always true; a coordinator of 0.6 makes {@link #isDirect direct} requests only then
+     * @param direct always true; a coordinator of 0.6 only then asks for a permit that is granted and redeemed in one
+     *     change ({@link #isDirect})
      * @param shutdown null unless the host shuts down
      * @param usage null before the first measurement
      */
@@ -162,7 +203,7 @@ public final class RecoveryCalls {
     public record Shutdown(boolean powersOff, boolean waits) {}
 
     /**
-     * Something else on the host has the VM's name or one of its ports.
+     * What keeps a VM from starting on the host, or from leaving it.
      *
      * @param why completes "the host ..."
      */

@@ -2,7 +2,7 @@ package io.quorumfence.model.recovery;
 
 import java.util.List;
 
-/** What a {@link Part} states about its VM if it names no file or device. */
+/** What a {@link Part} states if it names no file or device, such as the huge pages or CPU that its VM needs. */
 public sealed interface Requirement
         permits Port, Requirement.BalloonSize, Requirement.HugeMemory, Requirement.Cpu, Requirement.Declared {
     /** An optional part, so that an agent which does not know the requirement still starts the VM. */

@@ -87,7 +87,7 @@ final class RowOrder {
             return filled(
                     "Machine[home=?, stored=?, parts=?, hasFirmwareState=?, hasSnapshots=?, hold=?,"
                             + " overlaysIgnored=?, leftovers=?]",
-                    it.unknown(),
+                    it.unknown().with("failsTrial", it.failsTrial()),
                     it.home(),
                     it.stored(),
                     it.parts(),

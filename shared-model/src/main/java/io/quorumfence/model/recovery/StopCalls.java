@@ -1,7 +1,9 @@
 package io.quorumfence.model.recovery;
 
+import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -9,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The orders that stop a guest or the whole cell. They may be repeated. */
 public final class StopCalls {
-    /** Takes a {@link Stop}. */
-    public static final String STOP = "/v1/recovery/stop";
+    public static final AgentEndpoint<Stop, Receipt> STOP =
+            AgentEndpoint.of("/v1/recovery/stop", Stop.class, Receipt.class);
 
-    /** Takes a {@link CellOrder}. */
-    public static final String CELL = "/v1/recovery/cell-shutdown";
+    public static final AgentEndpoint<CellOrder, Receipt> CELL =
+            AgentEndpoint.of("/v1/recovery/cell-shutdown", CellOrder.class, Receipt.class);
 
     public static final long DEFAULT_DEADLINE_MS = 300_000;
     public static final long DEADLINE_MAX_MS = 86_400_000;

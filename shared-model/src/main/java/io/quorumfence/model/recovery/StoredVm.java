@@ -12,8 +12,9 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What the hosts have stored of one VM while it does not run. It is apart from the VM's {@link VmEntry}, so that no
- * heartbeat names it, no failover reads it, and no older coordinator can take it for a VM to restart.
+ * What the hosts have stored of one VM while it does not run, so that operators can list and start it. It is apart from
+ * the VM's {@link VmEntry}, so that no heartbeat names it, no failover reads it, and no older coordinator can take it
+ * for a VM to restart.
  *
  * @param copies at most one for each host, by host
  */

@@ -4,7 +4,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog.Change;
 import io.quorumfence.model.recovery.Catalog.Changes;
-import io.quorumfence.model.recovery.Catalog.Lives;
+import io.quorumfence.model.recovery.Catalog.Lifetimes;
 import io.quorumfence.model.recovery.Catalog.Progress;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,13 +16,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Forgets the deleted VMs of a {@link Catalog}, and keeps other replicas from bringing them back. Not thread-safe. */
+/**
+ * Keeps other replicas of a {@link Catalog} from bringing deleted VMs back, and forgets old deletions so that the
+ * catalog does not grow for ever. A <i>tombstone</i> is what is left of a deleted VM. A <i>stamp</i> is a rising number
+ * with which a host dates its changes. A VM's {@link Lifetime} names a host and a stamp. A replica that has had that
+ * host's changes up to the stamp, but lacks the VM, thus knows without a tombstone that it was deleted. Not
+ * thread-safe.
+ */
 public final class Tombstones {
     private static final int FORGOTTEN_AT_ONCE = 25_000;
 
     private final Catalog catalog;
     private final CatalogTable.Sequence sequence;
+    /** For each host, the stamp up to which this replica has all of its changes. */
     private final CatalogTable<HostId, Progress> reached;
+
     private final CatalogTable<HostId, Progress> forgotten;
     private final Map<VmId, Long> deletedAt = new HashMap<>();
     private final Set<VmId> oldestDeleted = new TreeSet<>(
@@ -63,7 +71,7 @@ public final class Tombstones {
         return forgotAt > seen;
     }
 
-    void merge(Lives theirs) {
+    void merge(Lifetimes theirs) {
         Optional.ofNullable(theirs.kept()).ifPresent(kept -> endUnlisted(kept, theirs.forgotten()));
         theirs.forgotten().forEach(this::forgetUpTo);
     }
@@ -72,15 +80,16 @@ public final class Tombstones {
     boolean isOver(Change change) {
         return catalog.knows(change.vm())
                 ? Optional.ofNullable(catalog.rows(change.vm()).begun())
-                        .filter(life -> change.stamp() <= life.after())
+                        .filter(lifetime -> change.stamp() <= lifetime.after())
                         .isPresent()
                 : change.stamp() <= forgotten(change.by());
     }
 
     /**
-     * Takes the lives of the changes. Call it before their other rows are merged.
+     * Merges the lifetimes in another replica's changes, and finds the VMs among them that were deleted, so that a
+     * replica that lags cannot bring one back. Call it before their other rows are merged.
      *
-     * @param takesTombstones even those that this replica has forgotten
+     * @param takesTombstones whether to accept even tombstones that this replica has forgotten
      * @return the VMs whose rows must be left out, because they were deleted. Of one that the sender takes for living,
      *     this replica now has a tombstone, which its readers get
      */
@@ -88,46 +97,47 @@ public final class Tombstones {
         Set<VmId> over = new HashSet<>();
         for (VmRows theirs : VmRows.of(changes)) {
             VmId vm = theirs.vm();
-            Life life = theirs.life().orElseThrow();
-            Life mine = catalog.life(vm).orElse(null);
-            boolean hasHadIt =
-                    life.isUpTo(forgotten(life.by())) && (mine == null || (has(vm) && mine.stamp() < life.stamp()));
-            if ((mine != null && life.precedes(mine)) || (hasHadIt && theirs.isTombstone() && !takesTombstones)) {
+            Lifetime lifetime = theirs.lifetime().orElseThrow();
+            Lifetime mine = catalog.lifetime(vm).orElse(null);
+            boolean hasHadIt = lifetime.isUpTo(forgotten(lifetime.by()))
+                    && (mine == null || (has(vm) && mine.stamp() < lifetime.stamp()));
+            if ((mine != null && lifetime.precedes(mine)) || (hasHadIt && theirs.isTombstone() && !takesTombstones)) {
                 over.add(vm);
                 continue;
             }
-            if (mine != null && mine.precedes(life)) {
+            if (mine != null && mine.precedes(lifetime)) {
                 catalog.dropRows(vm);
             }
             if (hasHadIt && !theirs.isTombstone()) {
                 over.add(vm);
                 catalog.end(theirs);
             } else if (theirs.begun() != null) {
-                catalog.merge(life);
+                catalog.merge(lifetime);
             }
         }
         return over;
     }
 
     /** The sender has had these VMs, and has them no longer. */
-    private void endUnlisted(List<Life> kept, List<Progress> upTo) {
+    private void endUnlisted(List<Lifetime> kept, List<Progress> upTo) {
         Map<HostId, Long> stamps = new HashMap<>();
         upTo.forEach(row -> stamps.put(row.host(), row.stamp()));
         Map<VmId, Long> listed = new HashMap<>();
-        kept.forEach(life -> listed.put(life.vm(), life.stamp()));
+        kept.forEach(lifetime -> listed.put(lifetime.vm(), lifetime.stamp()));
         for (VmId vm : List.copyOf(catalog.living())) {
-            catalog.life(vm)
-                    .filter(life -> listed.getOrDefault(vm, 0L) < life.stamp())
-                    .filter(life -> life.isUpTo(stamps.getOrDefault(life.by(), 0L)))
-                    .ifPresent(life -> catalog.end(catalog.rows(vm)));
+            catalog.lifetime(vm)
+                    .filter(lifetime -> listed.getOrDefault(vm, 0L) < lifetime.stamp())
+                    .filter(lifetime -> lifetime.isUpTo(stamps.getOrDefault(lifetime.by(), 0L)))
+                    .ifPresent(lifetime -> catalog.end(catalog.rows(vm)));
         }
     }
 
     /**
-     * Forgets the oldest tombstones. It waits for no other replica, because one that still has such a VM learns of its
-     * end from the next {@link Catalog#page}. A tombstone stays until the second call after its last change.
+     * Forgets the oldest tombstones, or a cell that keeps creating and deleting VMs would fill its catalog with them.
+     * It waits for no other replica, because one that still has such a VM learns of its end from the next
+     * {@link Catalog#page}. A tombstone stays until the second call after its last change.
      *
-     * @param kept how many stay. Up to a tenth more do, so that it seldom has work
+     * @param kept how many tombstones stay. Up to a tenth more may, so that most calls have nothing to do
      * @param isNeeded tombstones that stay however old they are
      */
     public void forget(int kept, Predicate<VmId> isNeeded) {
@@ -138,8 +148,8 @@ public final class Tombstones {
                 .filter(vm -> catalog.latestChange(vm).stream()
                                 .allMatch(
                                         change -> catalog.has(change) && change.stamp() <= catalog.reached(change.by()))
-                        && catalog.life(vm)
-                                .filter(life -> life.stamp() <= catalog.reached(life.by()))
+                        && catalog.lifetime(vm)
+                                .filter(lifetime -> lifetime.stamp() <= catalog.reached(lifetime.by()))
                                 .isPresent())
                 .toList();
         long upTo = old.stream().mapToLong(vm -> catalog.rows(vm).stamp()).max().orElse(0);
@@ -155,8 +165,8 @@ public final class Tombstones {
         oldestDeleted.stream()
                 .takeWhile(vm -> deletedAt.getOrDefault(vm, 0L) <= upTo)
                 .limit(FORGOTTEN_AT_ONCE)
-                .filter(vm -> catalog.life(vm)
-                        .filter(life -> life.stamp() <= forgotten(life.by()))
+                .filter(vm -> catalog.lifetime(vm)
+                        .filter(lifetime -> lifetime.stamp() <= forgotten(lifetime.by()))
                         .isPresent())
                 .toList()
                 .forEach(this::drop);
@@ -174,7 +184,7 @@ public final class Tombstones {
         forgotAt = sequence.next();
     }
 
-    /** See {@link Lives#forgotten}. */
+    /** The stamp up to which deleted VMs that the host has dated may be forgotten; see {@link Lifetimes#forgotten}. */
     public long forgotten(HostId host) {
         return forgotten.find(host).map(Progress::stamp).orElse(0L);
     }
@@ -184,11 +194,12 @@ public final class Tombstones {
         return forgotten.since(0).stream().mapToLong(Progress::stamp).max().orElse(0);
     }
 
+    /** Notes that the host's agent keeps a {@link Lifetime} for each VM, which older releases do not. */
     public void noteWritesLives(HostId host) {
         forgotten.merge(new Progress(host, 0));
     }
 
-    /** Whether some replica has seen the host's agent write lives. */
+    /** Whether the host's agent is known to keep lifetimes. No agent forgets tombstones until all its peers do. */
     public boolean writesLives(HostId host) {
         return forgotten.find(host).isPresent();
     }

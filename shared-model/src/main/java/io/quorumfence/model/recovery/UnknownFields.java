@@ -3,6 +3,7 @@ package io.quorumfence.model.recovery;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of a catalog record that only a later release knows. They are stored and passed on, and an edited copy of
@@ -30,5 +31,15 @@ public record UnknownFields(Map<String, String> json) {
             }
         }
         json = kept.isEmpty() ? Map.of() : Collections.unmodifiableMap(kept);
+    }
+
+    /** As a release has them that does not know this field either. */
+    UnknownFields with(String name, @Nullable Boolean value) {
+        if (value == null) {
+            return this;
+        }
+        Map<String, String> all = new TreeMap<>(json);
+        all.put(name, value.toString());
+        return new UnknownFields(all);
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +120,11 @@ public record VmEntry(
         return at.domainId() == UNKNOWN_DOMAIN;
     }
 
+    /** Empty if the entry has no machine. */
+    public Stream<Part> parts() {
+        return machine == null ? Stream.empty() : machine.parts().stream();
+    }
+
     public VmEntry redefined(VmProfile described) {
         return new VmEntry(vm, run, edit + 1, at, state, described, crashes, failures, machine, unknown);
     }
@@ -138,6 +144,11 @@ public record VmEntry(
     /** When it last changed. */
     public long stamp() {
         return Math.max(run, edit);
+    }
+
+    /** Whether it has no stored definition, and so ceases to exist when it stops. */
+    public boolean isTransient() {
+        return machine != null && machine.stored().isEmpty();
     }
 
     /** The host whose stored definition of the VM counts. */

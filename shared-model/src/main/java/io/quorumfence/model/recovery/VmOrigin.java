@@ -55,7 +55,7 @@ public record VmOrigin(
         return at.equals(from) || at.host().equals(to);
     }
 
-    /** The hosts that the VM is away from. Its return to one ends the claims of the later ones. */
+    /** The hosts that the VM is away from. Once it is back on one, that host and the later ones drop out. */
     public List<Home> awayFrom(VmEntry entry) {
         return explains(entry.at())
                 ? homes.stream()

@@ -17,19 +17,19 @@ public record VmRows(
         @Nullable VmEntry entry,
         StoredVm stored,
         Catalog.@Nullable Change change,
-        @Nullable Life begun) {
+        @Nullable Lifetime begun) {
 
     /** Leaves out the VMs of which the changes only announce something. */
     static List<VmRows> of(Catalog.Changes changes) {
         Map<VmId, VmEntry> entries = new HashMap<>();
         Map<VmId, StoredVm> stored = new HashMap<>();
         Map<VmId, Catalog.Change> announced = new HashMap<>();
-        Map<VmId, Life> lives = new HashMap<>();
+        Map<VmId, Lifetime> lifetimes = new HashMap<>();
         changes.vms().forEach(entry -> entries.put(entry.vm(), entry));
         changes.storedVms().forEach(row -> stored.merge(row.vm(), row, StoredVm::merged));
         Optional.ofNullable(changes.sync()).ifPresent(sync -> {
             sync.announced().forEach(change -> announced.put(change.vm(), change));
-            sync.begun().forEach(life -> lives.put(life.vm(), life));
+            sync.begun().forEach(lifetime -> lifetimes.put(lifetime.vm(), lifetime));
         });
         return Stream.concat(entries.keySet().stream(), stored.keySet().stream())
                 .distinct()
@@ -39,7 +39,7 @@ public record VmRows(
                         entries.get(vm),
                         stored.getOrDefault(vm, new StoredVm(vm, List.of())),
                         announced.get(vm),
-                        lives.get(vm)))
+                        lifetimes.get(vm)))
                 .toList();
     }
 
@@ -65,28 +65,28 @@ public record VmRows(
                         || stored.copies().stream().anyMatch(copy -> copy.run() == run()));
     }
 
-    /** Agents before 0.6 write no life. The last change that made the VM what it is then stands in. */
-    Optional<Life> life() {
+    /** Agents before 0.6 write no lifetime. The last change that made the VM what it is then stands in. */
+    Optional<Lifetime> lifetime() {
         if (begun != null || isEmpty()) {
             return Optional.ofNullable(begun);
         }
-        List<Life> signs = new ArrayList<>();
+        List<Lifetime> signs = new ArrayList<>();
         if (change != null) {
-            signs.add(new Life(vm, change.by(), change.stamp(), 0));
+            signs.add(new Lifetime(vm, change.by(), change.stamp(), 0));
         } else if (entry != null) {
-            signs.add(new Life(vm, entry.at().host(), entry.run(), 0));
+            signs.add(new Lifetime(vm, entry.at().host(), entry.run(), 0));
         }
         // A copy's version is one more than the stamp of its change.
         stored.copies().stream()
                 .filter(copy -> copy.presence() != StoredVm.Presence.ENDED || (change == null && entry == null))
-                .forEach(copy -> signs.add(new Life(vm, copy.host(), copy.version() - 1, 0)));
-        return signs.stream().max(Comparator.comparingLong(Life::stamp));
+                .forEach(copy -> signs.add(new Lifetime(vm, copy.host(), copy.version() - 1, 0)));
+        return signs.stream().max(Comparator.comparingLong(Lifetime::stamp));
     }
 
     /** The stamp of its last change. A copy's numbers may be a little higher. */
     long stamp() {
         long stamp = Math.max(entry == null ? 0 : entry.stamp(), change == null ? 0 : change.stamp());
-        return Math.max(stamp, life().map(Life::stamp).orElse(0L));
+        return Math.max(stamp, lifetime().map(Lifetime::stamp).orElse(0L));
     }
 
     /** The tombstone that replaces these rows in every release, and no later run. */
@@ -105,7 +105,7 @@ public record VmRows(
                 entry == null ? null : entry.ended(VmEntry.State.STOPPED),
                 stored.merged(new StoredVm(vm, List.copyOf(copies.values()))),
                 change,
-                life().orElseThrow());
+                lifetime().orElseThrow());
     }
 
     private StoredVm.Copy ending(VmProfile profile, Machine machine, long version, List<StoredVm.Superseded> older) {

@@ -52,7 +52,7 @@ public enum VolumeFact {
     }
 
     /** What placement has to know about a disk without a flaw. */
-    public static Stream<RecoveryCalls.Finding> drawbacks(Part part, Part.Sight here) {
+    public static Stream<RecoveryCalls.Finding> drawbacks(Part part, Part.View here) {
         return Stream.of(REMOTE, BUSY)
                 .filter(fact -> here.facts().containsKey(fact)
                         && !(fact == BUSY && NO_MIGRATION.of(part).isPresent()))
@@ -82,8 +82,8 @@ public enum VolumeFact {
         return part.with(facts);
     }
 
-    /** The sight, with a flaw if this host has only a part of the disk, an old state of it, or cannot open it. */
-    public static Part.Sight compared(Part part, Part.Sight here) {
+    /** The view, with a flaw if this host has only a part of the disk, an old state of it, or cannot open it. */
+    public static Part.View compared(Part part, Part.View here) {
         if (part.flawIn(here)
                 .filter(flaw -> flaw != Part.Flaw.SLOW && flaw != Part.Flaw.UNPREPARED)
                 .isPresent()) {
@@ -102,7 +102,7 @@ public enum VolumeFact {
      * so it is enough to reach that host's replica, or else every one that it can have written. A migration needs
      * neither, because its source is connected.
      */
-    public static Optional<String> unproven(Part part, Part.Sight here, HostId lastHost) {
+    public static Optional<String> unproven(Part part, Part.View here, HostId lastHost) {
         String current = CURRENT_REPLICAS.of(part).orElse("");
         String read = here.facts().getOrDefault(READ_REPLICAS, "");
         String last = lastHost.value().toLowerCase(Locale.ROOT);
@@ -118,7 +118,7 @@ public enum VolumeFact {
     }
 
     /** The same, unless this is the VM's last host and has a replica of its own. */
-    public static Optional<String> unproven(Part part, Part.Sight here, HostId lastHost, HostId self) {
+    public static Optional<String> unproven(Part part, Part.View here, HostId lastHost, HostId self) {
         boolean isOwn = self.equals(lastHost)
                 && here.facts().containsKey(READ_REPLICAS)
                 && !here.facts().containsKey(REMOTE);
@@ -126,7 +126,7 @@ public enum VolumeFact {
     }
 
     /** The part of a stopped VM, with a note if its last host has closed the disk and still reaches each replica. */
-    public static Part atRest(Part part, Part.Sight onLastHost) {
+    public static Part atRest(Part part, Part.View onLastHost) {
         String current = CURRENT_REPLICAS.of(part).orElse(AT_REST);
         String read = onLastHost.facts().getOrDefault(READ_REPLICAS, "");
         boolean isClosed = !onLastHost.facts().containsKey(CURRENT_REPLICAS);

@@ -67,8 +67,7 @@ public final class AgentResponses {
             PermitStage stage,
             String rung,
             @Nullable Long ttlMs,
-            @Nullable Long claim)
-            implements PermitFields {
+            @Nullable Long claim) {
         public static PermitBody of(Permit permit) {
             Incarnation destination = permit.destinationIncarnation();
             return new PermitBody(
@@ -84,6 +83,11 @@ public final class AgentResponses {
                     permit.ttlMs(),
                     permit.claim().map(FenceToken::value).orElse(null));
         }
+
+        public RecordMessage.PermitView view() {
+            return new RecordMessage.PermitView(
+                    id, requestId, vm, lastHost, destination, destinationCounter, stage, rung, claim, ttlMs);
+        }
     }
 
     /** The results of a batch, in the order of its requests. */
@@ -93,22 +97,22 @@ public final class AgentResponses {
     public record Result(int status, Map<String, @Nullable Object> body) {}
 
     /** The status shows when an accepted hold is in force. */
-    public record Hold(boolean accepted) {}
+    public record Hold(@OrEmpty boolean accepted) {}
 
     public record DeviceTrust(HostId host, boolean wasDistrusted) {}
 
-    public record Released(HostId host, boolean released) {}
+    public record Released(@Nullable HostId host, @OrEmpty boolean released) {}
 
     /** The agent accepted a death confirmation. The record shows whether it leads to a proof. */
-    public record Confirmed(HostId host, long counter) {}
+    public record Confirmed(@Nullable HostId host, @OrEmpty long counter) {}
 
     /** The class is ignore, leaving or protected. The awaited hosts may still treat the VM as ignored. */
     public record VmClass(
             @Nullable VmId vm,
             @JsonProperty("class") String vmClass,
-            @Nullable List<HostId> awaited) {}
+            @OrEmpty List<HostId> awaited) {}
 
-    public record Siblings(HostId host) {}
+    public record Siblings(@Nullable HostId host) {}
 
     /** The state is expected, member, leaving or removed; {@code hosts} is the cell's size after the change. */
     public record Member(@Nullable HostId host, String state, int hosts) {}

@@ -46,6 +46,9 @@ final class CatalogJson extends JacksonAnnotationIntrospector {
     private static final List<String> POLICY_FIELDS =
             fields(VmPolicy.class).stream().map(RecordComponent::getName).toList();
 
+    /** The fields that 0.6 lacks. A null is left out, so that its rows are written as they were read. */
+    private static final List<String> ADDED = List.of("failsTrial");
+
     static boolean keepsUnknownFields(Class<?> type) {
         return type.isRecord() && fields(type).size() < type.getRecordComponents().length;
     }
@@ -94,7 +97,7 @@ final class CatalogJson extends JacksonAnnotationIntrospector {
                         value = SORTED.readerForUpdating(Messages.toMap(policy)).readValue(within);
                     }
                     // A policy row is also part of a request, in which an agent refuses even a null.
-                    if (value != null || !(row instanceof Catalog.Policy)) {
+                    if (value != null || !(row instanceof Catalog.Policy || ADDED.contains(field.getName()))) {
                         values.defaultSerializeField(field.getName(), value, out);
                     }
                 }

@@ -160,7 +160,8 @@ enum MessageValidator {
         JsonProperty renamed = component.getAccessor().getAnnotation(JsonProperty.class);
         return new Field(
                 renamed == null ? component.getName() : renamed.value(),
-                component.getAnnotatedType().isAnnotationPresent(Nullable.class),
+                component.getAnnotatedType().isAnnotationPresent(Nullable.class)
+                        || component.isAnnotationPresent(OrEmpty.class),
                 rules(component, item),
                 type,
                 item,

@@ -3,24 +3,27 @@ package io.quorumfence.wire.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.InputCoercionException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Binds messages to JSON with Jackson. Safe on any thread; does no I/O. */
+/** Reads and writes the JSON that agents and coordinators exchange. Safe on any thread; does no I/O. */
 public final class Messages {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -28,6 +31,7 @@ public final class Messages {
             // A method such as isOpen() would otherwise add a field, and agents refuse a request with an unknown one.
             .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
             .annotationIntrospector(new CatalogJson())
+            .addMixIn(FenceToken.class, AsItsValue.class)
             .addMixIn(HostId.class, AsItsValue.class)
             .addMixIn(StorageId.class, AsItsValue.class)
             .addMixIn(VmId.class, AsItsValue.class)
@@ -89,6 +93,15 @@ public final class Messages {
         throw new InvalidMessage(body.length == 0 ? "the body is empty" : "the body is not a JSON object");
     }
 
+    /** The same for a large one, which is never in memory as text. */
+    public static JsonNode parse(InputStream body) throws InvalidMessage, IOException {
+        JsonNode json = MAPPER.readTree(body);
+        if (!json.isObject()) {
+            throw new InvalidMessage("the body is not a JSON object");
+        }
+        return json;
+    }
+
     /** The tree of a JSON object that is held as nested maps and lists. */
     public static JsonNode tree(Map<String, ?> json) {
         return MAPPER.valueToTree(json);
@@ -119,7 +132,8 @@ public final class Messages {
             String what = e instanceof JsonMappingException at && !at.getPath().isEmpty()
                     ? "field '" + at.getPath().get(0).getFieldName() + "'"
                     : "the body";
-            throw new InvalidMessage(what + " cannot be read: " + e.getOriginalMessage());
+            boolean isTooLarge = e.getCause() instanceof InputCoercionException;
+            throw new InvalidMessage(what + (isTooLarge ? " is out of range" : " cannot be read"));
         }
     }
 }

@@ -7,15 +7,16 @@ import io.quorumfence.config.CellRules;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Opinion;
 import io.quorumfence.model.PromiseAnswer;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.ShellAnswer;
+import io.quorumfence.model.ShownTerms;
 import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.Terms;
@@ -24,6 +25,7 @@ import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.wire.Layout;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,7 @@ public final class PeerMessages {
     /** Characters of the largest record that a storage holds. */
     public static final int RECORD_MAX = Layout.BALLOT_BLOCK_MAX / 2 * 3;
 
-    /** As many as the fence helper reports. */
+    /** As many as {@code qf-fence-helper} reports from SSH fencing. */
     private static final int ENDED_MAX = 4096;
 
     private static final int IDS_MAX = 64 * CellRules.STORAGES_MAX;
@@ -44,14 +46,14 @@ public final class PeerMessages {
 
     public record Versioned(@Range(min = 1) long v) {}
 
-    public record OpinionRequest(long v, HostId suspect, LifeBody life) {}
+    public record OpinionRequest(long v, HostId suspect, IncarnationBody life) {}
 
     /** @param distrustsDevice only for an asker that has asked for it, and only if true */
     @JsonInclude(NON_NULL)
     public record OpinionResponse(
             long v,
             HostId suspect,
-            LifeBody life,
+            IncarnationBody life,
             Opinion opinion,
             @Nullable Boolean distrustsDevice) {}
 
@@ -60,7 +62,14 @@ public final class PeerMessages {
             long v,
             ClaimBody claim,
             @Range(min = 0) long recordVersion,
-            @Size(max = RECORD_MAX) @Nullable String record) {}
+            @Size(max = RECORD_MAX) @Nullable String record) {
+        public PromiseResponse response(PromiseAnswer it) {
+            TermsBody terms =
+                    it.terms().map(shown -> TermsBody.of(shown.terms())).orElse(null);
+            Long shown = it.terms().map(ShownTerms::sequence).orElse(null);
+            return new PromiseResponse(v, claim.token, recordVersion, it.kind(), it.ageNs(), it.epoch(), terms, shown);
+        }
+    }
 
     @JsonInclude(NON_NULL)
     public record PromiseResponse(
@@ -73,13 +82,19 @@ public final class PeerMessages {
             @Nullable TermsBody terms,
             @Range(min = 0) @Nullable Long shown) {}
 
+    /** Asks a peer to fence the host over SSH, and to end {@code waitNs} after it has sent the number {@code echo}. */
     public record ShellRequest(
             long v,
             ClaimBody claim,
             @Range(min = 0) long recordVersion,
             @Range(min = 1) long attempt,
             @Range(min = 1) long echo,
-            @Range(min = 0) long waitNs) {}
+            @Range(min = 0) long waitNs) {
+        public ShellResponse response(ShellAnswer it) {
+            return new ShellResponse(
+                    v, claim.token, attempt, echo, it.kind(), it.verdict(), it.detail(), new TreeSet<>(it.ended()));
+        }
+    }
 
     public record ShellResponse(
             long v,
@@ -100,9 +115,9 @@ public final class PeerMessages {
 
     public record ShowRecord(long v, @Size(max = RECORD_MAX) String record) {}
 
-    public record LifeBody(@Range(min = 1) long counter, UUID bootId) {
-        public static LifeBody of(Incarnation life) {
-            return new LifeBody(life.counter(), life.bootId());
+    public record IncarnationBody(@Range(min = 1) long counter, UUID bootId) {
+        public static IncarnationBody of(Incarnation incarnation) {
+            return new IncarnationBody(incarnation.counter(), incarnation.bootId());
         }
 
         public Incarnation toModel() {
@@ -114,9 +129,9 @@ public final class PeerMessages {
     public record ClaimBody(
             @Range(min = 1) long token,
             HostId suspect,
-            LifeBody life,
+            IncarnationBody life,
             HostId claimer,
-            LifeBody claimerLife,
+            IncarnationBody claimerLife,
             ClaimStage stage,
             @Nullable ProofBody proof) {
         public ClaimBody {
@@ -130,9 +145,9 @@ public final class PeerMessages {
             return new ClaimBody(
                     claim.token().value(),
                     claim.suspect(),
-                    LifeBody.of(claim.incarnation()),
+                    IncarnationBody.of(claim.incarnation()),
                     claim.claimer(),
-                    LifeBody.of(claim.claimerIncarnation()),
+                    IncarnationBody.of(claim.claimerIncarnation()),
                     claim.stage(),
                     claim.proof()
                             .map(it -> new ProofBody(it.rung(), it.level(), it.evidence()))
@@ -147,7 +162,7 @@ public final class PeerMessages {
     }
 
     public record ProofBody(
-            Rung rung,
+            FencingMethod rung,
             ProofLevel level,
             @Size(min = 0, max = Proof.EVIDENCE_MAX) String evidence) {}
 

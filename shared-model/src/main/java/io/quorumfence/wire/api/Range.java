@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The allowed values of a whole number, or of each one in a list or map. */
+/** The bounds of a whole number, or of each in a list or map; {@link MessageValidator} refuses a value beyond them. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Range {

@@ -1,13 +1,14 @@
 package io.quorumfence.wire.api;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.quorumfence.model.FenceCause;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Redundancy;
-import io.quorumfence.model.Version;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.message.VmNames;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param shuttingDown true in the last seconds of a shutdown or reboot. It is for operators, and proves nothing
  * @param version the agent's release; null before 0.4
  * @param redundancy one for each storage that runs on the host; null if none does, and up to 0.4
+ * @param causes why this host or a peer is fenced although it lives; null if none is, and up to 0.6
  */
 public record StatusMessage(
         int v,
@@ -51,157 +53,13 @@ public record StatusMessage(
         @JsonInclude(NON_NULL) @Nullable Long imageLockMs,
         @JsonInclude(NON_NULL) @Nullable Boolean shuttingDown,
         @JsonInclude(NON_NULL) @Nullable String version,
-        @JsonInclude(NON_NULL) @Nullable List<Redundancy> redundancy) {
+        @JsonInclude(NON_NULL) @Nullable List<Redundancy> redundancy,
+        @JsonInclude(NON_NULL) @Nullable List<FenceCause> causes) {
     public static final int VERSION = 1;
 
-    /** Of a host that runs no storage. */
-    public StatusMessage(
-            int v,
-            String cell,
-            String host,
-            @Nullable Integer index,
-            long counter,
-            UUID bootId,
-            String phase,
-            @Nullable Long nowNs,
-            Lease lease,
-            @Nullable Terms terms,
-            @Nullable String arming,
-            Keeper keeper,
-            @Nullable SelfFence selfFence,
-            List<Storage> storages,
-            List<Host> hosts,
-            List<Vm> vms,
-            boolean vmsComplete,
-            @Nullable RecordMessage record,
-            List<Alert> alerts,
-            @Nullable Cluster cluster,
-            @Nullable Long imageLockMs,
-            @Nullable Boolean shuttingDown,
-            @Nullable String version) {
-        this(
-                v,
-                cell,
-                host,
-                index,
-                counter,
-                bootId,
-                phase,
-                nowNs,
-                lease,
-                terms,
-                arming,
-                keeper,
-                selfFence,
-                storages,
-                hosts,
-                vms,
-                vmsComplete,
-                record,
-                alerts,
-                cluster,
-                imageLockMs,
-                shuttingDown,
-                version,
-                null);
-    }
-
-    /** Of a host that is not shutting down. */
-    public StatusMessage(
-            int v,
-            String cell,
-            String host,
-            @Nullable Integer index,
-            long counter,
-            UUID bootId,
-            String phase,
-            @Nullable Long nowNs,
-            Lease lease,
-            @Nullable Terms terms,
-            @Nullable String arming,
-            Keeper keeper,
-            @Nullable SelfFence selfFence,
-            List<Storage> storages,
-            List<Host> hosts,
-            List<Vm> vms,
-            boolean vmsComplete,
-            @Nullable RecordMessage record,
-            List<Alert> alerts,
-            @Nullable Cluster cluster,
-            @Nullable Long imageLockMs) {
-        this(
-                v,
-                cell,
-                host,
-                index,
-                counter,
-                bootId,
-                phase,
-                nowNs,
-                lease,
-                terms,
-                arming,
-                keeper,
-                selfFence,
-                storages,
-                hosts,
-                vms,
-                vmsComplete,
-                record,
-                alerts,
-                cluster,
-                imageLockMs,
-                null,
-                null);
-    }
-
-    /** Without image locks. */
-    public StatusMessage(
-            int v,
-            String cell,
-            String host,
-            @Nullable Integer index,
-            long counter,
-            UUID bootId,
-            String phase,
-            @Nullable Long nowNs,
-            Lease lease,
-            @Nullable Terms terms,
-            @Nullable String arming,
-            Keeper keeper,
-            @Nullable SelfFence selfFence,
-            List<Storage> storages,
-            List<Host> hosts,
-            List<Vm> vms,
-            boolean vmsComplete,
-            @Nullable RecordMessage record,
-            List<Alert> alerts,
-            @Nullable Cluster cluster) {
-        this(
-                v,
-                cell,
-                host,
-                index,
-                counter,
-                bootId,
-                phase,
-                nowNs,
-                lease,
-                terms,
-                arming,
-                keeper,
-                selfFence,
-                storages,
-                hosts,
-                vms,
-                vmsComplete,
-                record,
-                alerts,
-                cluster,
-                null);
-    }
-
-    public StatusMessage withImageLock(@Nullable Long keptMs) {
+    /** Adds what the process knows and its core does not. */
+    public StatusMessage ofProcess(
+            @Nullable Long keptMs, boolean isShuttingDown, @Nullable String release, List<Redundancy> answers) {
         return new StatusMessage(
                 v,
                 cell,
@@ -224,66 +82,10 @@ public record StatusMessage(
                 alerts,
                 cluster,
                 keptMs,
-                shuttingDown,
-                version,
-                redundancy);
-    }
-
-    public StatusMessage withRedundancy(List<Redundancy> answers) {
-        return new StatusMessage(
-                v,
-                cell,
-                host,
-                index,
-                counter,
-                bootId,
-                phase,
-                nowNs,
-                lease,
-                terms,
-                arming,
-                keeper,
-                selfFence,
-                storages,
-                hosts,
-                vms,
-                vmsComplete,
-                record,
-                alerts,
-                cluster,
-                imageLockMs,
-                shuttingDown,
-                version,
-                answers.isEmpty() ? null : answers);
-    }
-
-    /** Adds what the process knows and its core does not: its release, and whether the host is shutting down. */
-    public StatusMessage ofThisProcess(boolean isShuttingDown) {
-        return new StatusMessage(
-                v,
-                cell,
-                host,
-                index,
-                counter,
-                bootId,
-                phase,
-                nowNs,
-                lease,
-                terms,
-                arming,
-                keeper,
-                selfFence,
-                storages,
-                hosts,
-                vms,
-                vmsComplete,
-                record,
-                alerts,
-                cluster,
-                imageLockMs,
                 isShuttingDown ? true : null,
-                Version.NUMBER,
-                redundancy);
+                release,
+                answers.isEmpty() ? null : answers,
+                causes);
     }
 
     /** The hosts other than the reporting one. */
@@ -346,7 +148,7 @@ public record StatusMessage(
             @Nullable Long lastOkAgeMs,
             @Nullable Long lastLatencyMs,
             @Nullable Long busyForMs,
-            @Nullable String detail) {}
+            @OrEmpty String detail) {}
 
     /** One member of the cell. */
     @JsonTypeInfo(
@@ -400,7 +202,7 @@ public record StatusMessage(
             @Nullable Long suspectedForMs,
             @Nullable Long suspectAfterMs,
             @Nullable Terms terms,
-            @Nullable TimeRung timeRung,
+            @Nullable TimeMethod timeRung,
             @Nullable Boolean ssh,
             @Nullable Boolean power,
             @Nullable Long obeyed,
@@ -414,37 +216,50 @@ public record StatusMessage(
             implements Host {}
 
     /** Whether lease expiry can prove a host fenced, and when. */
-    public record TimeRung(
+    public record TimeMethod(
             boolean possible,
-            @Nullable String reason,
+            @OrEmpty String reason,
             @Nullable Long opensInMs) {}
 
-    /** The reporting host's progress in fencing another. */
+    /**
+     * The reporting host's progress in fencing another.
+     *
+     * @param promises the hosts whose promises it holds
+     * @param ssh how the last ssh attempt ended, null before that
+     */
     public record Work(
             String stage,
             @Nullable Long sinceMs,
             @Nullable Long token,
-            @Nullable List<HostId> promises,
+            @OrEmpty List<HostId> promises,
             @Nullable String ssh,
             @Nullable String power,
-            @Nullable String detail) {}
+            @OrEmpty String detail) {
+        public boolean isActive() {
+            return !stage.isEmpty() && !stage.equalsIgnoreCase("idle");
+        }
+
+        /** Whether an ssh attempt came back with a process that is still there. */
+        public boolean saysStillAlive() {
+            return "STILL_ALIVE".equals(ssh);
+        }
+    }
 
     /**
      * A VM on the reporting host.
      *
-     * @param declared the class that its definition asks for
+     * @param declared the class that its definition asks for, empty when it asks for none
      * @param awaitsWrite true while it has just started, and has yet to complete a write. It is for operators
      */
     public record Vm(
             VmId vm,
-            @Nullable String name,
-            @Nullable Long pid,
-            @Nullable String state,
-            @Nullable String declared,
-            @JsonInclude(NON_NULL) @Nullable Boolean awaitsWrite) {
-        public Vm(
-                VmId vm, @Nullable String name, @Nullable Long pid, @Nullable String state, @Nullable String declared) {
-            this(vm, name, pid, state, declared, null);
+            @OrEmpty String name,
+            @OrEmpty long pid,
+            @OrEmpty String state,
+            @OrEmpty String declared,
+            @JsonInclude(NON_DEFAULT) @OrEmpty boolean awaitsWrite) {
+        public Vm {
+            state = state.isEmpty() ? "listed" : state;
         }
     }
 
@@ -497,8 +312,8 @@ public record StatusMessage(
      * @param locksHeld the suspects whose fencing lock this host holds
      */
     public record Cluster(
-            @Nullable Integer members,
-            @Nullable String state,
-            @Nullable List<String> hosts,
-            @Nullable List<HostId> locksHeld) {}
+            @OrEmpty int members,
+            @OrEmpty String state,
+            @OrEmpty List<String> hosts,
+            @OrEmpty List<HostId> locksHeld) {}
 }

@@ -27,7 +27,7 @@ public record StatusParts(
     public record Own(String digest, @Nullable List<StatusMessage.Vm> rows) {}
 
     /** @param rows null when the caller has them */
-    public record Permits(String digest, @Nullable List<RecordMessage.PermitRow> rows) {}
+    public record Permits(String digest, @Nullable List<RecordMessage.PermitView> rows) {}
 
     /**
      * The VMs in a host's beat.

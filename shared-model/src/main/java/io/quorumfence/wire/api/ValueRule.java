@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * One condition on a JSON value.
+ * One condition on a JSON value, by which {@link MessageValidator} refuses a bad message and says what it expected.
  *
  * @param expected completes "must be ..." in an error message
  */

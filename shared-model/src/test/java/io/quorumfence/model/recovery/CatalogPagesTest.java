@@ -21,7 +21,7 @@ class CatalogPagesTest {
         return new VmId(new UUID(0, number));
     }
 
-    /** As an agent before 0.6 publishes it, without a life. */
+    /** As an agent before 0.6 publishes it, without a lifetime. */
     private static VmEntry publish(Catalog to, int number, VmEntry.State state) {
         VmEntry entry = VmEntry.first(vm(number), new VmEntry.Location(H1, new UUID(0, 1), 1), VmProfile.plain("v", 1))
                 .ended(state)

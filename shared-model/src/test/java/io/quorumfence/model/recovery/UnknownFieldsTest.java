@@ -209,6 +209,17 @@ class UnknownFieldsTest {
                 .isEqualTo(later(levels(), "{\"w\":0,\"x\":{\"a\":2,\"b\":1}}"));
     }
 
+    @Test
+    void ordersAnAddedFieldAsAReleaseThatDoesNotKnowIt() {
+        Machine plain = Objects.requireNonNull(known().vms().get(0).machine());
+        UnknownFields field = new UnknownFields(Map.of("failsTrial", "true"));
+        Machine relayed = new Machine(H1, "d1", plain.parts(), false, false, null, false, List.of(), null, field);
+
+        assertThat(RowOrder.BY_CONTENT.compare(plain.failingTrial(), relayed)).isZero();
+        assertThat(RowOrder.BY_CONTENT.compare(plain.failingTrial(), plain)).isPositive();
+        assertThat(json(plain.failingTrial()).path("failsTrial")).hasToString("true");
+    }
+
     /** Otherwise replicas would keep whichever of two rows came first, if they differ only in the new field. */
     @Test
     void rowOrderCoversEveryField() {
@@ -226,6 +237,6 @@ class UnknownFieldsTest {
                                 .toList()
                                 .indexOf(UnknownFields.class)))
                 .as("the numbers of fields that RowOrder compares")
-                .containsExactly(9, 8, 8, 3, 4, 8, 5, 5);
+                .containsExactly(9, 8, 9, 3, 4, 8, 5, 5);
     }
 }

@@ -18,7 +18,7 @@ class VolumeFactTest {
     }
 
     private static Optional<Part.Flaw> flaw(Part part, Map<VolumeFact, String> here) {
-        return VolumeFact.compared(part, Part.Sight.present(DISK.ids()).with(here))
+        return VolumeFact.compared(part, Part.View.present(DISK.ids()).with(here))
                 .flaw();
     }
 
@@ -53,7 +53,7 @@ a,b,at rest       | b               | true
 a,b,at rest       | c               | false
 """)
     void aStartMustReachEachReplicaThatTheLastHostMayHaveWrittenAlone(String current, String read, boolean isProven) {
-        Part.Sight here = Part.Sight.present(DISK.ids()).with(Map.of(VolumeFact.READ_REPLICAS, read));
+        Part.View here = Part.View.present(DISK.ids()).with(Map.of(VolumeFact.READ_REPLICAS, read));
         assertThat(VolumeFact.unproven(
                                 published(VolumeFact.CURRENT_REPLICAS, current), here, new HostId("a"), new HostId("b"))
                         .isEmpty())
@@ -63,12 +63,12 @@ a,b,at rest       | c               | false
     @Test
     void replicasAreAtRestOnlyFromTheirCloseToTheNextStart() {
         Part part = published(VolumeFact.CURRENT_REPLICAS, "a,b");
-        Part.Sight sight = Part.Sight.present(DISK.ids());
-        Part.Sight open = sight.with(Map.of(VolumeFact.READ_REPLICAS, "a,b", VolumeFact.CURRENT_REPLICAS, "a,b"));
-        Part closed = VolumeFact.atRest(part, sight.with(Map.of(VolumeFact.READ_REPLICAS, "a,b")));
+        Part.View view = Part.View.present(DISK.ids());
+        Part.View open = view.with(Map.of(VolumeFact.READ_REPLICAS, "a,b", VolumeFact.CURRENT_REPLICAS, "a,b"));
+        Part closed = VolumeFact.atRest(part, view.with(Map.of(VolumeFact.READ_REPLICAS, "a,b")));
 
         assertThat(VolumeFact.atRest(part, open)).isEqualTo(part);
-        assertThat(VolumeFact.atRest(part, sight.with(Map.of(VolumeFact.READ_REPLICAS, "a"))))
+        assertThat(VolumeFact.atRest(part, view.with(Map.of(VolumeFact.READ_REPLICAS, "a"))))
                 .isEqualTo(part);
         assertThat(closed).isNotEqualTo(part);
         assertThat(VolumeFact.inUse(closed)).isEqualTo(part);
@@ -82,8 +82,7 @@ a,b,at rest       | c               | false
                 .contains(Part.Flaw.CLOSED);
         assertThat(flaw(part, Map.of(VolumeFact.READ_REPLICAS, "b", VolumeFact.NEEDS_HOOK, "8.4")))
                 .contains(Part.Flaw.UNUSABLE);
-        assertThat(VolumeFact.compared(part, Part.Sight.of(Part.Flaw.UNPREPARED))
-                        .flaw())
+        assertThat(VolumeFact.compared(part, Part.View.of(Part.Flaw.UNPREPARED)).flaw())
                 .contains(Part.Flaw.UNUSABLE);
     }
 

@@ -2,13 +2,13 @@ package io.quorumfence.record.sim;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.PermitBasis;
@@ -20,7 +20,9 @@ import java.util.UUID;
 
 /** Random changes that make sense to a host that knows a certain record, a few that make none among them. */
 final class ChangeMix {
-    private static final Rung[] RUNGS = {Rung.SIBLING_SSH, Rung.PILL, Rung.TIME, Rung.OPERATOR, Rung.POWER};
+    private static final FencingMethod[] METHODS = {
+        FencingMethod.SIBLING_SSH, FencingMethod.PILL, FencingMethod.TIME, FencingMethod.OPERATOR, FencingMethod.POWER
+    };
 
     private final World world;
     private final SimHost host;
@@ -65,7 +67,7 @@ final class ChangeMix {
         };
     }
 
-    private static Incarnation lifeOf(HostId host, CellRecord record) {
+    private static Incarnation incarnationOf(HostId host, CellRecord record) {
         return record.host(host).map(HostEntry::incarnation).orElse(new Incarnation(1, new UUID(9, 9)));
     }
 
@@ -91,7 +93,12 @@ final class ChangeMix {
                 ? record.claims().stream().map(Claim::token).collect(java.util.stream.Collectors.toSet())
                 : Set.of();
         return new RecordChange.OpenClaim(
-                suspect, lifeOf(suspect, record), host.id, host.incarnation(), aged, 1 + world.chance.nextInt(5));
+                suspect,
+                incarnationOf(suspect, record),
+                host.id,
+                host.incarnation(),
+                aged,
+                1 + world.chance.nextInt(5));
     }
 
     private RecordChange takeOver(CellRecord record) {
@@ -106,11 +113,12 @@ final class ChangeMix {
 
     private RecordChange prove(CellRecord record) {
         FenceToken token = ownToken(record);
-        Rung rung = RUNGS[world.chance.nextInt(RUNGS.length)];
-        boolean mayBeHostGone = rung == Rung.TIME || rung == Rung.OPERATOR || rung == Rung.POWER;
+        FencingMethod method = METHODS[world.chance.nextInt(METHODS.length)];
+        boolean mayBeHostGone =
+                method == FencingMethod.TIME || method == FencingMethod.OPERATOR || method == FencingMethod.POWER;
         ProofLevel level = mayBeHostGone && world.chance.nextBoolean() ? ProofLevel.HOST_GONE : ProofLevel.VMS_GONE;
         return new RecordChange.Prove(
-                token, host.id, host.incarnation(), record.epoch(), new Proof(rung, level, "simulated"));
+                token, host.id, host.incarnation(), record.epoch(), new Proof(method, level, "simulated"));
     }
 
     private RecordChange grant(CellRecord record) {
@@ -122,7 +130,7 @@ final class ChangeMix {
                 .map(Claim::token);
         PermitBasis basis = proven.isPresent() && world.chance.nextBoolean()
                 ? new PermitBasis.ProvenClaim(proven.get())
-                : new PermitBasis.HostSays(last, lifeOf(last, record), Rung.HOST_SAYS);
+                : new PermitBasis.HostSays(last, incarnationOf(last, record), FencingMethod.HOST_SAYS);
         String request = host.id + "-" + (world.chance.nextInt(5) == 0 ? requests : ++requests);
         return new RecordChange.GrantPermit("r" + request, vm, last, anybody(), basis, 1000);
     }

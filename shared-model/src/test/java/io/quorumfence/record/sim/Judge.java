@@ -25,7 +25,7 @@ final class Judge {
     private final Score score = new Score();
     private long requests;
 
-    private record Asked(SimHost host, long life, Optional<RecordChange> change, long newestThen) {}
+    private record Asked(SimHost host, long incarnation, Optional<RecordChange> change, long newestThen) {}
 
     /** How much happened; so that a quiet world is not mistaken for a correct register. */
     static final class Score {
@@ -102,7 +102,7 @@ final class Judge {
 
     long asked(SimHost host, Optional<RecordChange> change) {
         long request = ++requests;
-        open.put(request, new Asked(host, host.life(), change, newest()));
+        open.put(request, new Asked(host, host.incarnationNumber(), change, newest()));
         history.invoked(request, change);
         return request;
     }
@@ -116,7 +116,7 @@ final class Judge {
 
     void answered(SimHost host, RegisterOutcome outcome) {
         Asked asked = open.remove(outcome.request());
-        if (asked == null || asked.host != host || asked.life != host.life()) {
+        if (asked == null || asked.host != host || asked.incarnation != host.incarnationNumber()) {
             throw new Broken(host.id + " got an answer to request " + outcome.request() + " it did not ask");
         }
         history.returned(outcome.request(), outcome);

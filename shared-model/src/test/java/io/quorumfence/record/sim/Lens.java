@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Plants a {@link Mutant} between the register and its lanes; without one it is clear glass. */
+/** Plants a {@link Mutant} between the register and its workers; without one it is clear glass. */
 final class Lens {
     private final Mutant mutant;
     private final CellRecord first;
@@ -24,7 +24,7 @@ final class Lens {
         return mutant == Mutant.OVERTAKES_HUNG_WRITE;
     }
 
-    boolean opensLanesEarly() {
+    boolean opensWorkersEarly() {
         return mutant == Mutant.OPENS_LANE_EARLY;
     }
 

@@ -20,20 +20,20 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One host: the real register, a lane per disk, and faults. A crash loses the register, never an operation. */
+/** One host: the real register, a worker per disk, and faults. A crash loses the register, never an operation. */
 final class SimHost {
     final HostId id;
     final int index;
     private final World world;
-    private final List<Lane> lanes = new ArrayList<>();
+    private final List<Worker> workers = new ArrayList<>();
     private final ChangeMix mix;
     private final Set<Long> faked = new HashSet<>();
     private @Nullable Register register;
-    /** Whose blocks its lanes read. */
+    /** Whose blocks its workers read. */
     private List<HostId> hosts = List.of();
 
     private Incarnation incarnation;
-    private long life;
+    private long incarnationNumber;
     private long pausedUntilNs;
     private boolean written;
     private long newestGeneration;
@@ -46,11 +46,11 @@ final class SimHost {
         this.index = index;
         incarnation = new Incarnation(1, new UUID(1, index));
         mix = new ChangeMix(world, this);
-        world.disks.forEach(disk -> lanes.add(new Lane(world, this, disk)));
+        world.disks.forEach(disk -> workers.add(new Worker(world, this, disk)));
     }
 
-    long life() {
-        return life;
+    long incarnationNumber() {
+        return incarnationNumber;
     }
 
     Incarnation incarnation() {
@@ -69,7 +69,7 @@ final class SimHost {
         return written;
     }
 
-    /** Whether the answer that is being read comes from the first disk this life heard from. */
+    /** Whether the answer that is being read comes from the first disk this incarnation heard from. */
     boolean mayRecoverFromHere() {
         return written || recoveryDisk == null || recoveryDisk == readingFrom;
     }
@@ -80,17 +80,17 @@ final class SimHost {
     }
 
     private void boot() {
-        life++;
+        incarnationNumber++;
         written = false;
         newestGeneration = 0;
         recoveryDisk = null;
         hosts = world.configured(this);
         register =
                 new Register(id, hosts, world.first.storages(), new BlockRoom(Weather::bytesOf, world.weather.room()));
-        register.mayWriteFirst(life % 3 != 2);
-        world.trace(() -> id + " starts life " + life + " as " + incarnation.counter());
-        long ofLife = life;
-        world.after((long) (world.chance.nextDouble() * world.weather.tickNs()), () -> tick(ofLife));
+        register.mayWriteFirst(incarnationNumber % 3 != 2);
+        world.trace(() -> id + " starts life " + incarnationNumber + " as " + incarnation.counter());
+        long ofIncarnation = incarnationNumber;
+        world.after((long) (world.chance.nextDouble() * world.weather.tickNs()), () -> tick(ofIncarnation));
         submit(new RecordChange.Join(id, incarnation));
     }
 
@@ -136,48 +136,48 @@ final class SimHost {
         act(r -> r.read(world.judge.asked(this, Optional.empty()), world.nowNs()));
     }
 
-    private void tick(long ofLife) {
-        if (ofLife != life) {
+    private void tick(long ofIncarnation) {
+        if (ofIncarnation != incarnationNumber) {
             return;
         }
         act(r -> r.tick(world.nowNs()));
-        world.after(world.weather.tickNs(), () -> tick(ofLife));
+        world.after(world.weather.tickNs(), () -> tick(ofIncarnation));
     }
 
-    void laneOpened() {
+    void workerOpened() {
         act(r -> {});
     }
 
-    void laneFailed(Lane lane, long generation) {
+    void workerFailed(Worker worker, long generation) {
         act(r -> {
-            lane.heard();
-            r.laneFailed(lane.disk.id, generation);
+            worker.heard();
+            r.workerFailed(worker.disk.id, generation);
         });
     }
 
-    void laneRead(Lane lane, RegisterWant want, Map<HostId, Slot<BallotBlock>> picture) {
+    void workerRead(Worker worker, RegisterWant want, Map<HostId, Slot<BallotBlock>> picture) {
         act(r -> {
-            lane.heard();
-            recoveryDisk = recoveryDisk == null ? lane.disk : recoveryDisk;
-            readingFrom = lane.disk;
+            worker.heard();
+            recoveryDisk = recoveryDisk == null ? worker.disk : recoveryDisk;
+            readingFrom = worker.disk;
             Map<HostId, Slot<BallotBlock>> read = new LinkedHashMap<>(picture);
             read.keySet().retainAll(hosts);
             Map<HostId, Slot<BallotBlock>> seen = world.lens.onRead(this, want, read);
             long generation = world.lens.countsStaleAnswers() ? newestGeneration : want.generation();
-            r.laneRead(lane.disk.id, generation, seen, world.nowNs());
-            if (world.lens.countsOneShort() && lanes.size() > 1 && faked.add(want.generation())) {
-                Lane other = lanes.get((lanes.indexOf(lane) + 1) % lanes.size());
-                r.laneRead(other.disk.id, want.generation(), seen, world.nowNs());
+            r.workerRead(worker.disk.id, generation, seen, world.nowNs());
+            if (world.lens.countsOneShort() && workers.size() > 1 && faked.add(want.generation())) {
+                Worker other = workers.get((workers.indexOf(worker) + 1) % workers.size());
+                r.workerRead(other.disk.id, want.generation(), seen, world.nowNs());
             }
         });
     }
 
     /** Every call into the register passes here: a paused host acts when it wakes, a crashed one never. */
     private void act(Consumer<Register> what) {
-        long ofLife = life;
+        long ofIncarnation = incarnationNumber;
         if (world.nowNs() < pausedUntilNs) {
             world.at(pausedUntilNs, () -> {
-                if (ofLife == life) {
+                if (ofIncarnation == incarnationNumber) {
                     act(what);
                 }
             });
@@ -188,9 +188,6 @@ final class SimHost {
             return;
         }
         what.accept(current);
-        if (world.chance.nextInt(50) == 0) {
-            register = current.copy();
-        }
         afterwards();
     }
 
@@ -205,14 +202,14 @@ final class SimHost {
             world.judge.answered(this, outcome);
             keepBusy();
         });
-        int shift = world.chance.nextInt(lanes.size());
-        for (int i = 0; i < lanes.size(); i++) {
-            Lane lane = lanes.get((i + shift) % lanes.size());
-            if (lane.isIdle()) {
-                current.want(lane.disk.id).ifPresent(want -> {
+        int shift = world.chance.nextInt(workers.size());
+        for (int i = 0; i < workers.size(); i++) {
+            Worker worker = workers.get((i + shift) % workers.size());
+            if (worker.isIdle()) {
+                current.want(worker.disk.id).ifPresent(want -> {
                     written |= want instanceof RegisterWant.Round;
                     newestGeneration = Math.max(newestGeneration, want.generation());
-                    lane.issue(want);
+                    worker.issue(want);
                 });
             }
         }
@@ -231,18 +228,18 @@ final class SimHost {
         }
         world.trace(() -> id + (powerLost ? " loses power" : " crashes"));
         register = null;
-        life++;
+        incarnationNumber++;
         faked.clear();
         world.judge.lostMemory(this);
-        lanes.forEach(lane -> lane.hostCrashed(powerLost));
-        boolean newLife = powerLost || world.chance.nextInt(3) == 0;
-        UUID boot = powerLost ? new UUID(life, index) : incarnation.bootId();
-        if (newLife) {
+        workers.forEach(worker -> worker.hostCrashed(powerLost));
+        boolean newIncarnation = powerLost || world.chance.nextInt(3) == 0;
+        UUID boot = powerLost ? new UUID(incarnationNumber, index) : incarnation.bootId();
+        if (newIncarnation) {
             incarnation = new Incarnation(incarnation.counter() + 1, boot);
         }
-        long ofLife = life;
+        long ofIncarnation = incarnationNumber;
         world.after(world.between(5, 150), () -> {
-            if (life == ofLife) {
+            if (incarnationNumber == ofIncarnation) {
                 boot();
             }
         });
@@ -253,7 +250,7 @@ final class SimHost {
         if (register != null && world.isGrowing()) {
             crash(false); // its configuration is complete from now on
         } else if (register == null) {
-            life++;
+            incarnationNumber++;
             boot();
         }
     }

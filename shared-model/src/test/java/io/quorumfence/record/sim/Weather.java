@@ -12,9 +12,9 @@ import java.util.SplittableRandom;
  * @param opNs typical time of one step of an operation; what else takes time grows with it on slow storages
  * @param room bytes of a ballot block, by {@link #bytesOf}; small enough to be filled in some schedules
  * @param busy in the end all hosts but one ask again at every answer, until that one has its answers; then
- *     no lane is slow, for on a slow one a host may well lose every race against a cell that never rests
+ *     no worker is slow, for on a slow one a host may well lose every race against a cell that never rests
  * @param steady every step takes the same time, so that chance does not part two proposers
- * @param slowLane chance that one host's way to one storage is several times slower than the others
+ * @param slowWorker chance that one host's way to one storage is several times slower than the others
  * @param calmNs from here on nothing new goes wrong and what hangs ends soon
  */
 record Weather(
@@ -27,7 +27,7 @@ record Weather(
         int room,
         boolean busy,
         boolean steady,
-        double slowLane,
+        double slowWorker,
         double hang,
         double fail,
         double unreadable,

@@ -1,5 +1,0 @@
-/** Decides what CloudStack is told about dead hosts, returned hosts and VMs that should run again. */
-@NullMarked
-package io.quorumfence.coordinator.core.cloudstack;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Derives what operators see of a cell: the condition of each host and VM, and its incidents. Pure. */
-@NullMarked
-package io.quorumfence.coordinator.core.condition;
-
-import org.jspecify.annotations.NullMarked;

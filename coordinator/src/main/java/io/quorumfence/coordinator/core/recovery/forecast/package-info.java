@@ -1,5 +1,0 @@
-/** What a failure would cost, and what a balance would mend. Its public types are internal. */
-@NullMarked
-package io.quorumfence.coordinator.core.recovery.forecast;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Accepts the operators' intents, shares them and pursues them. Its public types are internal. */
-@NullMarked
-package io.quorumfence.coordinator.core.recovery.intent;
-
-import org.jspecify.annotations.NullMarked;

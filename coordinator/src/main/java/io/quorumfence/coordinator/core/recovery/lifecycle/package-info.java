@@ -1,5 +1,0 @@
-/** The decisions about a VM, and its starts and resets. Its public types are internal. */
-@NullMarked
-package io.quorumfence.coordinator.core.recovery.lifecycle;
-
-import org.jspecify.annotations.NullMarked;

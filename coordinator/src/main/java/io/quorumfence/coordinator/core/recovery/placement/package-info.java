@@ -1,5 +1,0 @@
-/** Which hosts can take a VM, and which one gets it. Its public types are internal. */
-@NullMarked
-package io.quorumfence.coordinator.core.recovery.placement;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What the API answers and orders when an operator shuts the cell down. */
-@NullMarked
-package io.quorumfence.coordinator.core.shutdown;
-
-import org.jspecify.annotations.NullMarked;

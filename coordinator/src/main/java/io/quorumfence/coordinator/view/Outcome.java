@@ -1,4 +1,0 @@
-package io.quorumfence.coordinator.view;
-
-/** What one request of a batch came to: a verdict, or the reason why it was not asked. */
-public sealed interface Outcome permits StartAnswer, Problem {}

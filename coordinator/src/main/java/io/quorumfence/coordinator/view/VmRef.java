@@ -1,8 +1,0 @@
-package io.quorumfence.coordinator.view;
-
-/**
- * Names a VM.
- *
- * @param name the UUID if the name is not known
- */
-public record VmRef(String vm, String name) {}

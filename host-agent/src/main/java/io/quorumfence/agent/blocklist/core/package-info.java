@@ -1,5 +1,0 @@
-/** All decisions of the blocklist guard, as a pure core that the agent and the simulator run. */
-@NullMarked
-package io.quorumfence.agent.blocklist.core;
-
-import org.jspecify.annotations.NullMarked;

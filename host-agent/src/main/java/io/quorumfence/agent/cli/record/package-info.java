@@ -1,5 +1,0 @@
-/** The {@code qf-agent record} commands, which work on the storages directly. */
-@NullMarked
-package io.quorumfence.agent.cli.record;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.quorumfence.agent.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * One fence device of one host.
+ *
+ * @param agent name of a fence agent's program, without a directory
+ * @param parameters as the agent's metadata names them; no secret among them
+ * @param secretName the parameter that takes the secret
+ * @param secretFile where the secret is read from at each call
+ * @param secretCommand prints it; empty for none
+ */
+public record PowerDevice(
+        String agent,
+        Map<String, String> parameters,
+        String secretName,
+        Optional<Path> secretFile,
+        List<String> secretCommand) {
+    public PowerDevice {
+        parameters = java.util.Collections.unmodifiableMap(new TreeMap<>(parameters));
+        secretCommand = List.copyOf(secretCommand);
+    }
+
+    /** Fence agents read a dash in a name as an underscore. */
+    public boolean has(String parameter) {
+        return parameters.keySet().stream()
+                .anyMatch(name -> name.replace('-', '_').equals(parameter));
+    }
+
+    /** Equal for the outlets of one unit. A device without an address shares it with no other. */
+    public Object address() {
+        String ip = parameters.getOrDefault("ip", parameters.get("ipaddr"));
+        return ip == null ? this : List.of(ip, parameters.getOrDefault("ipport", ""));
+    }
+
+    public boolean hasSecret() {
+        return secretFile.isPresent() || !secretCommand.isEmpty();
+    }
+}

@@ -1,5 +1,0 @@
-/** Configuration, time spans and the values that all components of the core share. */
-@NullMarked
-package io.quorumfence.agent.core.base;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The local host: its incarnation, watchdog, VMs, start barriers and quarantine. */
-@NullMarked
-package io.quorumfence.agent.core.host;
-
-import org.jspecify.annotations.NullMarked;

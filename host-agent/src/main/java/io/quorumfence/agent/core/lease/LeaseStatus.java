@@ -1,4 +1,0 @@
-package io.quorumfence.agent.core.lease;
-
-/** The renewals of the lease and the stage of arming, for reports. A time is {@code Timing.NEVER} if it never came. */
-public record LeaseStatus(long lastRenewalNs, long storageNs, long networkNs, long firstNs, String arming) {}

@@ -1,5 +1,0 @@
-/** Joining and leaving the cell. */
-@NullMarked
-package io.quorumfence.agent.core.membership;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Start permits: grants, redemptions, the libvirt hook, migrations and the end of permits. */
-@NullMarked
-package io.quorumfence.agent.core.permit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** This host's copy of the cell record, and its pending reads and changes. */
-@NullMarked
-package io.quorumfence.agent.core.replica;
-
-import org.jspecify.annotations.NullMarked;

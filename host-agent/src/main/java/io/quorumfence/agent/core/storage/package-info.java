@@ -1,5 +1,0 @@
-/** The storage lanes: one operation at a time per quorum storage, and what each storage last showed. */
-@NullMarked
-package io.quorumfence.agent.core.storage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Whether a VM is protected or ignored. */
-@NullMarked
-package io.quorumfence.agent.core.vmclass;
-
-import org.jspecify.annotations.NullMarked;

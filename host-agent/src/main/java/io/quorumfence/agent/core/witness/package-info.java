@@ -1,5 +1,0 @@
-/** This host as a witness for others: acknowledgements, second opinions and promises. */
-@NullMarked
-package io.quorumfence.agent.core.witness;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,78 @@
+package io.quorumfence.agent.disk;
+
+import io.quorumfence.agent.disk.core.DiskSource;
+import io.quorumfence.agent.libvirt.DomainDisk;
+import io.quorumfence.agent.libvirt.Xml;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.w3c.dom.Element;
+
+/** A Ceph image that qemu reaches through librbd. It has no path, and each read costs a new client. */
+public final class LibRbd {
+    private static final int SECONDS = 20;
+
+    private LibRbd() {}
+
+    /** How qemu connects to an image. */
+    public static DiskSource.Ceph login(DomainDisk.Image image) {
+        Element source = image.xml();
+        Optional<Element> auth =
+                Xml.first(source, "auth").or(() -> Xml.first((Element) source.getParentNode(), "auth"));
+        return new DiskSource.Ceph(
+                Xml.all(source, "host")
+                        .map(host -> new DiskSource.Monitor(host.getAttribute("name"), host.getAttribute("port")))
+                        .toList(),
+                Xml.attribute(source, "config", "file"),
+                auth.map(known -> known.getAttribute("username")).orElse(""),
+                auth.flatMap(known -> Xml.first(known, "secret"))
+                        .map(secret -> secret.getAttribute(secret.hasAttribute("uuid") ? "uuid" : "usage"))
+                        .orElse(""),
+                image.snapshot());
+    }
+
+    /**
+     * The key in one of libvirt's secrets; the empty text if there is none.
+     *
+     * @param value what libvirt hands out. It keeps a private secret only in a file for root
+     */
+    public static String key(String secret, Optional<byte[]> value) {
+        try {
+            return value.isPresent() || !secret.matches("[-\\p{XDigit}]{36}")
+                    ? value.map(Base64.getEncoder()::encodeToString).orElse("")
+                    : Files.readString(Path.of("/etc/libvirt/secrets", secret + ".base64"))
+                            .strip();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** What {@code qf-lane} reads on standard input, where no other process sees the key. */
+    static Stream<String> input(String image, DiskSource.Ceph ceph, String key) {
+        return input(image, ceph, key, SECONDS);
+    }
+
+    static Stream<String> input(String image, DiskSource.Ceph ceph, String key, int seconds) {
+        String monitors = ceph.monitors().stream().map(LibRbd::address).collect(Collectors.joining(","));
+        return Stream.of(image, ceph.snapshot(), ceph.config(), ceph.user(), monitors, key, "" + seconds);
+    }
+
+    static DiskAnswer check(String image, DiskSource.Ceph ceph, String key, DiskPrograms programs) {
+        StringBuilder line = new StringBuilder();
+        programs.worker("--look-rbd", input(image, ceph, key), line::append);
+        DiskAnswer state = DiskAnswer.parse(line.toString());
+        if (state.equals(DiskAnswer.UNKNOWN) && !line.isEmpty()) {
+            programs.complain("librbd: " + line);
+        }
+        return state;
+    }
+
+    private static String address(DiskSource.Monitor monitor) {
+        String host = monitor.host().contains(":") ? "[" + monitor.host() + "]" : monitor.host();
+        return monitor.port().isEmpty() ? host : host + ":" + monitor.port();
+    }
+}

@@ -1,5 +1,0 @@
-/** {@code qf doctor}: checks a host's preconditions and names the remedies. Runs beside the agent, and blocks. */
-@NullMarked
-package io.quorumfence.agent.doctor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package io.quorumfence.agent.fencing.core.permit;
+
+import io.quorumfence.agent.fencing.core.base.Out;
+import io.quorumfence.agent.fencing.core.base.Timing;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.observation.RequestObservation.GrantAsked;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.RecordChange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Speeds up automatic recovery: this host grants itself a permit and redeems it in one change of the cell record. That
+ * is a <i>direct</i> permit (rule 23). Like any redemption it waits until the watchdog is armed, so that time can prove
+ * the VM gone (rule 12). Every request for a permit passes here, and waits a moment for a complete list of VMs.
+ */
+final class DirectGrants {
+    /** A host that is not armed by then grants an ordinary permit, which another host can still end. */
+    private static final long ARMING_NS = 2_000 * Timing.MILLI;
+
+    /** The time in which a list is made. */
+    private static final long LIST_NS = 1_500 * Timing.MILLI;
+
+    private record Wait(GrantAsked asked, long sinceNs, boolean deciding) {}
+
+    private final PermitContext agent;
+    private final LocalPermits permits;
+    private final GrantRules rules;
+
+    private final Map<ReplyId, Wait> waits = new LinkedHashMap<>();
+
+    DirectGrants(PermitContext agent, LocalPermits permits, GrantRules rules) {
+        this.agent = agent;
+        this.permits = permits;
+        this.rules = rules;
+    }
+
+    boolean isWaiting() {
+        return !waits.isEmpty();
+    }
+
+    boolean needsArming() {
+        return waits.values().stream().anyMatch(wait -> isDirect(wait.asked()));
+    }
+
+    void asked(GrantAsked asked, long nowNs, Out out) {
+        if (rules.awaitsList(asked, nowNs)) {
+            waits.put(asked.reply(), new Wait(asked, nowNs, false));
+            out.command(new LocalCommand.ListVms(agent.nextId()));
+        } else if (!isDirect(asked)) {
+            rules.asked(asked, nowNs, out);
+        } else if (rules.passes(asked, nowNs, out)) {
+            waits.put(asked.reply(), new Wait(asked, nowNs, false));
+        }
+    }
+
+    private boolean isDirect(GrantAsked asked) {
+        return RecoveryCalls.isDirect(asked.requestId())
+                && asked.destination().equals(agent.self())
+                && agent.context.asksForEachStart();
+    }
+
+    void progress(long nowNs, Out out) {
+        for (Wait wait : List.copyOf(waits.values())) {
+            if (!wait.deciding()) {
+                submit(wait, nowNs, out);
+            }
+        }
+    }
+
+    private void submit(Wait wait, long nowNs, Out out) {
+        GrantAsked asked = wait.asked();
+        if (nowNs - wait.sinceNs() <= LIST_NS && rules.awaitsList(asked, nowNs)) {
+            return;
+        }
+        if (!isDirect(asked)) {
+            waits.remove(asked.reply());
+            rules.asked(asked, nowNs, out);
+        } else if (!rules.passes(asked, nowNs, out)) {
+            waits.remove(asked.reply());
+        } else if (agent.lease.isArmed() || !agent.policy.canArm()) {
+            waits.put(asked.reply(), new Wait(asked, wait.sinceNs(), true));
+            agent.replica.submit(
+                    new RecordChange.GrantRedeemed(GrantRules.change(asked), agent.local.requireIncarnation()),
+                    new PermitRequest.GrantWanted(asked.reply(), asked.requestId(), asked.vm()),
+                    nowNs);
+        } else if (nowNs - wait.sinceNs() > ARMING_NS + agent.workers.beatGapNs()) {
+            waits.remove(asked.reply());
+            rules.asked(asked, nowNs, out);
+        }
+    }
+
+    /**
+     * Lets recovery use a direct permit that this process has had decided. That decision comes after every end of a
+     * permit that an earlier process proposed. A permit that is merely seen in the record could still be ended so.
+     */
+    void decided(PermitRequest.GrantWanted wanted, CellRecord record) {
+        if (waits.remove(wanted.reply()) == null) {
+            return;
+        }
+        for (Permit permit : record.openPermits(wanted.vm())) {
+            if (permit.requestId().equals(wanted.requestId()) && permits.isUntold(permit)) {
+                permits.of(permit.id()).prepare();
+            }
+        }
+    }
+
+    void refused(PermitRequest.GrantWanted wanted) {
+        waits.remove(wanted.reply());
+    }
+}

@@ -1,5 +1,0 @@
-/** The decisions of automatic recovery on one host. Pure: the agent and the simulator run the same code. */
-@NullMarked
-package io.quorumfence.agent.recovery.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Follows the runs of this host's VMs. Its public types are internal. */
-@NullMarked
-package io.quorumfence.agent.recovery.core.run;
-
-import org.jspecify.annotations.NullMarked;

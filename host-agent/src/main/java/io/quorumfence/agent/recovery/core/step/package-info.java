@@ -1,5 +1,0 @@
-/** Recovery on one host as one pure step: inputs come in, and commands go out. The simulator runs the same code. */
-@NullMarked
-package io.quorumfence.agent.recovery.core.step;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads and edits a domain's XML. Its public types are internal. */
-@NullMarked
-package io.quorumfence.agent.recovery.host.xml;
-
-import org.jspecify.annotations.NullMarked;

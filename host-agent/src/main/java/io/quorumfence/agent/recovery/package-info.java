@@ -1,5 +1,0 @@
-/** The agent's part of automatic recovery: it keeps the catalog, and starts and migrates VMs. */
-@NullMarked
-package io.quorumfence.agent.recovery;
-
-import org.jspecify.annotations.NullMarked;

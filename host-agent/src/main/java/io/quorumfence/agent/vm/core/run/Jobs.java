@@ -1,0 +1,81 @@
+package io.quorumfence.agent.vm.core.run;
+
+import io.quorumfence.agent.vm.core.catalog.Scan;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
+import io.quorumfence.model.recovery.StopCalls;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** The starts, stops, resets and migrations that this agent has under way. They run beside the scans. */
+public final class Jobs {
+    public final Set<VmId> starting = new HashSet<>();
+    public final Set<VmId> resetting = new HashSet<>();
+    public final Set<VmId> receiving = new HashSet<>();
+    public final Map<VmId, Migrate> migrating = new TreeMap<>();
+    public final Handovers handovers = new Handovers();
+    public final Map<VmId, PendingStop> stopping = new TreeMap<>();
+
+    /** Those of {@link #stopping} that the agent has not given up asking. */
+    public final Set<VmId> asked = new HashSet<>();
+
+    /** Those of {@link #stopping} that the agent has begun to stop by force, unless that has failed. */
+    public final Set<VmId> forced = new HashSet<>();
+
+    /** Those of {@link #migrating} that go on although they were aborted. */
+    public final Set<VmId> ignoringAbort = new HashSet<>();
+    /** The VMs whose qemu does not answer, or ignores an abort. Their jobs hold up no other VM's. */
+    public final Set<VmId> stuck = new HashSet<>();
+
+    /** The VMs that this agent has paused, because another qemu has their disk or runs them. */
+    public final Set<VmId> secondWriters = new HashSet<>();
+    /** Those of {@link #secondWriters} that another qemu runs. The catalog must not get this host's copy. */
+    public final Set<VmId> secondCopies = new HashSet<>();
+
+    private final Map<VmId, Long> endedNs = new HashMap<>();
+
+    public void ended(VmId vm, long nowNs) {
+        starting.remove(vm);
+        receiving.remove(vm);
+        migrating.remove(vm);
+        ignoringAbort.remove(vm);
+        endedNs.put(vm, nowNs);
+    }
+
+    public boolean isMigrating(VmId vm) {
+        return migrating.containsKey(vm);
+    }
+
+    /** Whether the scan may show the VM as it was before or during a job. */
+    public boolean hasOvertaken(VmId vm, Scan scan) {
+        return starting.contains(vm)
+                || receiving.contains(vm)
+                || endedNs.getOrDefault(vm, Long.MIN_VALUE) >= scan.begunNs();
+    }
+
+    public void scanned(Scan scan) {
+        endedNs.values().removeIf(atNs -> atNs < scan.begunNs());
+    }
+
+    /** Stops asking these guests. One that is already shutting down still gets its restart. */
+    public void withdrawStops(Predicate<StopCalls.Stop> which, long nowNs) {
+        stopping.replaceAll(
+                (vm, stop) -> which.test(stop.order()) ? stop.unforced(0, Math.min(nowNs, stop.deadlineNs())) : stop);
+    }
+
+    /** However its qemu then ends, the VM stays off. */
+    public boolean isStoppedByOperator(VmId vm) {
+        PendingStop stop = stopping.get(vm);
+        return stop != null && stop.order().plan() == null;
+    }
+
+    /** Whether recovery has asked the guest to shut down, and means to start it again. */
+    public boolean restarts(VmId vm) {
+        PendingStop stop = stopping.get(vm);
+        return stop != null && stop.order().plan() != null && !stop.isWithdrawn();
+    }
+}

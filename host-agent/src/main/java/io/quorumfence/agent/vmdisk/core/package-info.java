@@ -1,5 +1,0 @@
-/** Decides what happens to a running VM whose disk fails: alert, resume, or stop it for a restart elsewhere. Pure. */
-@NullMarked
-package io.quorumfence.agent.vmdisk.core;
-
-import org.jspecify.annotations.NullMarked;

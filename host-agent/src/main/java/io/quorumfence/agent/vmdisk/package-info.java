@@ -1,5 +1,0 @@
-/** Watches the disks of this host's VMs: the thread around {@code DiskCore}, and its adapters. */
-@NullMarked
-package io.quorumfence.agent.vmdisk;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorumfence.agent.alert;
+
+import org.jspecify.annotations.NullMarked;

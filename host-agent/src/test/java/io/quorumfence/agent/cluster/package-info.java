@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorumfence.agent.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorumfence.agent.effect.peer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorumfence.agent.effect.storage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorumfence.agent.fencing.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorumfence.agent.peer;
+
+import org.jspecify.annotations.NullMarked;

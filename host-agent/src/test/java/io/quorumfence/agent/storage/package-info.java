@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorumfence.agent.storage;
+
+import org.jspecify.annotations.NullMarked;
