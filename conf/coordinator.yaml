@@ -1,4 +1,4 @@
-# Quorumfence coordinator: polls the agents, decides start requests, and serves the API and the live page.
+# Quorumfence coordinator: follows the agents, decides start requests, and serves the API and the live page.
 # Unknown keys are refused. A duration is a number and a unit (ms, s, m, h): 500ms, 1.5s, 1m30s. The values shown are the
 # defaults unless a comment says otherwise. The terms are defined in docs/reference/concepts.md.
 
@@ -99,10 +99,11 @@ throttle:
   perCell: 40
   wait: 30m
 
-# Pause between two polls of an agent's status: `rest` (100ms to 30s) normally, `busy` (20ms to 1s) while the cell has
-# open requests, or a host with a fence device has just fallen silent. Too long: decisions lag. Too short: more load,
-# and no gain in safety. A new request brings the next poll forward, but keeps a pause of a tenth of `busy` and of twice
-# the fastest recent poll.
+# An agent pushes each change of its status, and otherwise a sign of life every `rest` (100ms to 30s). Changes that follow
+# each other within half of that are joined. While the cell has open requests, or a host with a fence device has just
+# fallen silent, they are joined only within `busy` (20ms to 1s). An agent of 0.6, or a silent one, is polled at these two
+# paces instead. Too long: decisions lag. Too short: more load, and no gain in safety. A new request has the status read at
+# once, but keeps a pause of a tenth of `busy` and of twice the fastest recent read.
 polling:
   rest: 1s
   busy: 100ms

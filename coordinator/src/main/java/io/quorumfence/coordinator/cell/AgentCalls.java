@@ -5,14 +5,12 @@ import io.quorumfence.coordinator.cell.core.Basis;
 import io.quorumfence.coordinator.cell.core.HostAnswer;
 import io.quorumfence.coordinator.cell.core.PermitAnswer;
 import io.quorumfence.coordinator.cell.core.StartQuestion;
-import io.quorumfence.coordinator.cell.core.StorageRound;
 import io.quorumfence.model.AgentEndpoint;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.wire.api.AgentRequests;
 import io.quorumfence.wire.api.AgentResponses.Decided;
 import io.quorumfence.wire.api.Messages;
-import io.quorumfence.wire.api.StatusParts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -49,7 +47,7 @@ public final class AgentCalls {
     private final AgentLimits limits;
     private final LongSupplier clockNs;
     private final GrantBatches grants;
-    private final Map<AgentAddress, StorageRound> rounds = new HashMap<>();
+    private final Map<AgentAddress, StatusLine> lines = new HashMap<>();
     private final Map<CellId, KnownParts> parts = new HashMap<>();
     private final Map<AgentAddress, Integer> out = new HashMap<>();
 
@@ -78,12 +76,13 @@ public final class AgentCalls {
                         .addCertPath(tls.certificate().toString())
                         .addKeyPath(tls.key().toString()))
                 .setConnectTimeout((int) limits.statusMs())
-                .setSslHandshakeTimeout(limits.statusMs())
+                .setSslHandshakeTimeout(limits.statusMs() + StatusLine.LATE_MS)
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
                 .setFollowRedirects(false)
                 .setUserAgent("quorumfence-coordinator");
-        // One poll and the capped calls always find a connection: nothing waits in the pool's queue.
-        client = WebClient.create(vertx, options, new PoolOptions().setHttp1MaxSize(limits.callsMax() + 2));
+        // The capped calls, two requests for a status and the late ones always find a connection: nothing queues.
+        int statuses = 2 * (int) (2 + StatusLine.LATE_MS / limits.statusMs());
+        client = WebClient.create(vertx, options, new PoolOptions().setHttp1MaxSize(limits.callsMax() + statuses));
     }
 
     /** Has connections of its own, and uses the networks on which these calls reach the agents. */
@@ -97,37 +96,28 @@ public final class AgentCalls {
 
     /** Reads the status. May be repeated at will. */
     public Future<AgentReport> status(AgentAddress agent) {
-        long startedNs = clockNs.getAsLong();
-        KnownParts.Poll poll =
-                parts.computeIfAbsent(agent.cell(), cell -> new KnownParts()).poll(agent.host());
-        return route(agent)
-                .read(address -> request(agent, address, HttpMethod.GET, "/v1/status", limits.statusMs())
-                        .putHeader(StatusParts.HEADER, poll.header())
-                        .send())
-                .timeout(limits.statusMs(), TimeUnit.MILLISECONDS)
-                .transform(result -> Future.succeededFuture(
-                        result.succeeded()
-                                ? measured(
-                                        agent,
-                                        Answers.status(agent, result.result(), poll, startedNs, clockNs.getAsLong()))
-                                : new AgentReport.Silent(
-                                        Answers.trouble(result.cause(), limits.statusMs()),
-                                        startedNs,
-                                        clockNs.getAsLong())));
+        return statuses(agent).read(0, late -> {});
     }
 
-    private AgentReport measured(AgentAddress agent, AgentReport report) {
-        if (report instanceof AgentReport.Answered answer) {
-            rounds.put(
-                    agent, rounds.getOrDefault(agent, StorageRound.UNMEASURED).with(answer));
-        }
-        return report;
+    public AgentWatch.Line statuses(AgentAddress agent) {
+        return line(agent);
+    }
+
+    private StatusLine line(AgentAddress agent) {
+        return lines.computeIfAbsent(
+                agent,
+                any -> new StatusLine(
+                        agent,
+                        route(agent),
+                        parts.computeIfAbsent(agent.cell(), cell -> new KnownParts()),
+                        (address, openMs) -> request(agent, address, HttpMethod.GET, "/v1/status", openMs),
+                        limits.statusMs(),
+                        clockNs));
     }
 
     /** After a timeout the gate asks the next agent, whose ballots would then compete with those still under way. */
     private long recordChangeMs(AgentAddress agent) {
-        return limits.permitMs()
-                + rounds.getOrDefault(agent, StorageRound.UNMEASURED).recordChangeMs();
+        return limits.permitMs() + line(agent).round().recordChangeMs();
     }
 
     /** Asks the host whether the VM is not with it. Puts a start barrier for that VM there; may be repeated. */

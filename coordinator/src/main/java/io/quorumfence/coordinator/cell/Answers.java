@@ -17,7 +17,6 @@ import io.quorumfence.wire.api.AgentRequests;
 import io.quorumfence.wire.api.AgentResponses;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
-import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -41,27 +40,12 @@ final class Answers {
 
     private Answers() {}
 
-    static AgentReport status(
-            AgentAddress agent, HttpResponse<Buffer> response, KnownParts.Poll poll, long startedNs, long endedNs) {
-        int code = response.statusCode();
-        if (code == 404) {
-            return new AgentReport.Unreadable("HTTP 404 on /v1/status", true, startedNs, endedNs);
-        }
-        if (code >= 500) {
-            return new AgentReport.Silent("HTTP " + code + " on /v1/status", startedNs, endedNs);
-        }
-        if (code != 200) {
-            return new AgentReport.Unreadable("HTTP " + code + " on /v1/status", false, startedNs, endedNs);
-        }
-        boolean tooOld = false;
-        try {
-            JsonNode json = body(response);
-            tooOld = StatusReader.version(json) < StatusMessage.VERSION;
-            return new AgentReport.Answered(
-                    StatusReader.read(json, agent.cell(), agent.host(), poll), startedNs, endedNs);
-        } catch (UnreadableAnswer | InvalidMessage e) {
-            return new AgentReport.Unreadable(oneLine(e.getMessage()), tooOld, startedNs, endedNs);
-        }
+    /** For any answer but HTTP 200. */
+    static AgentReport noStatus(int code, long startedNs, long endedNs) {
+        String why = "HTTP " + code + " on /v1/status";
+        return code >= 500
+                ? new AgentReport.Silent(why, startedNs, endedNs)
+                : new AgentReport.Unreadable(why, code == 404, startedNs, endedNs);
     }
 
     static HostAnswer absence(AgentAddress agent, VmId vm, HttpResponse<Buffer> response) {
@@ -194,7 +178,7 @@ final class Answers {
         return Messages.readResponse(body(response), type);
     }
 
-    private static JsonNode body(HttpResponse<Buffer> response) throws InvalidMessage {
+    static JsonNode body(HttpResponse<Buffer> response) throws InvalidMessage {
         return Messages.parse(
                 response.body() == null ? new byte[0] : response.body().getBytes());
     }
@@ -284,7 +268,7 @@ final class Answers {
         return !notSent;
     }
 
-    private static String oneLine(@Nullable String text) {
+    static String oneLine(@Nullable String text) {
         String line = String.valueOf(text).replaceAll("\\p{Cntrl}", " ");
         return line.length() <= TEXT_MAX ? line : line.substring(0, TEXT_MAX) + "...";
     }

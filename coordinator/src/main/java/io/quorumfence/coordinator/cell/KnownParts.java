@@ -14,8 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,9 @@ public final class KnownParts {
 
     /** Only the host itself is told the digest of its own VMs, so that the header stays short. */
     private final Map<HostId, StatusParts.Own> ownVms = new HashMap<>();
+
+    /** The digests in the latest status of each host. Others would only lengthen every request. */
+    private final Map<HostId, Set<String>> inUse = new HashMap<>();
 
     /** One of the two is empty. */
     private record Part(List<PermitView> permits, VmList vms) {}
@@ -84,6 +90,13 @@ public final class KnownParts {
                         Optional.ofNullable(part.ids()).map(ids -> new Part(List.of(), new VmList(ids, true)));
                 vms.put(part.host(), take(part.digest(), content).vms());
             }
+            inUse.put(
+                    host,
+                    Stream.concat(
+                                    sent.permits().stream().map(StatusParts.Permits::digest),
+                                    sent.vms().stream().map(StatusParts.Vms::digest))
+                            .collect(Collectors.toSet()));
+            parts.keySet().removeIf(digest -> inUse.values().stream().noneMatch(used -> used.contains(digest)));
             return new Lists(sent.permits().isEmpty() ? Optional.empty() : Optional.of(permits), vms, own(sent.own()));
         }
 

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -50,9 +51,14 @@ public final class NetworkRoute {
      * @param attempt asks one address; it must end by itself, and fail only without an answer
      */
     public <T> Future<T> read(Function<String, Future<T>> attempt) {
+        return read(attempt, 0);
+    }
+
+    /** The same for a request that the machine may keep for so long before it answers. */
+    <T> Future<T> read(Function<String, Future<T>> attempt, long waitMs) {
         boolean triesFirst = current != 0 && System.nanoTime() - firstTriedNs >= RETURN_NS;
         Call<T> call = new Call<>(attempt);
-        call.hedge(triesFirst ? 0 : current, Math.min(2 * patienceMs, Math.max(patienceMs, 2 * latestMs)));
+        call.hedge(triesFirst ? 0 : current, Math.min(2 * patienceMs, Math.max(patienceMs, 2 * latestMs)), waitMs);
         return onThisContext(call.result.future());
     }
 
@@ -83,18 +89,20 @@ public final class NetworkRoute {
             this.attempt = attempt;
         }
 
-        void hedge(int position, long afterMs) {
+        void hedge(int position, long afterMs, long waitMs) {
             long startNs = System.nanoTime();
             firstTriedNs = position == 0 ? startNs : firstTriedNs;
             Future<T> tried = start(position);
-            Runnable next = () ->
-                    untried().filter(any -> !result.future().isComplete()).ifPresent(other -> hedge(other, afterMs));
-            long timer = untried().isEmpty() ? -1 : vertx.setTimer(afterMs, fired -> next.run());
+            LongSupplier leftMs = () -> waitMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            Runnable next = () -> untried()
+                    .filter(any -> !result.future().isComplete())
+                    .ifPresent(other -> hedge(other, afterMs, Math.max(0, leftMs.getAsLong())));
+            long timer = untried().isEmpty() ? -1 : vertx.setTimer(waitMs + afterMs, fired -> next.run());
             tried.onComplete(done -> {
                 if (vertx.cancelTimer(timer) && done.failed()) {
                     next.run();
                 }
-                latestMs = done.succeeded() ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs) : latestMs;
+                latestMs = done.succeeded() ? Math.max(0, -leftMs.getAsLong()) : latestMs;
                 learn();
                 settle();
             });

@@ -11,8 +11,6 @@ import io.quorumfence.coordinator.cell.core.VmUuid;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmList;
-import io.quorumfence.wire.api.InvalidMessage;
-import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.RecordMessage;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.ArrayList;
@@ -33,14 +31,12 @@ public final class StatusReader {
         return json.path("v").isIntegralNumber() ? json.path("v").longValue() : 0;
     }
 
-    /** Checks the version first: the fields of another version may mean something else. */
-    static AgentStatus read(JsonNode json, CellId cell, HostId host, KnownParts.Poll poll)
-            throws UnreadableAnswer, InvalidMessage {
+    /** Comes before all else: the fields of another version may mean something else. */
+    static void requireVersion(JsonNode json) throws UnreadableAnswer {
         if (version(json) != StatusMessage.VERSION) {
             throw new UnreadableAnswer(
                     "status version " + version(json) + ", this coordinator knows " + StatusMessage.VERSION);
         }
-        return read(Messages.readResponse(json, StatusMessage.class), cell, host, poll.lists(json));
     }
 
     /** Reduces a status to what the gate decides by. */

@@ -2,8 +2,8 @@ package io.quorumfence.coordinator.gate;
 
 import io.quorumfence.coordinator.cell.AgentAddress;
 import io.quorumfence.coordinator.cell.AgentCalls;
-import io.quorumfence.coordinator.cell.AgentPoller;
 import io.quorumfence.coordinator.cell.AgentReply;
+import io.quorumfence.coordinator.cell.AgentWatch;
 import io.quorumfence.coordinator.cell.core.HostAnswer;
 import io.quorumfence.coordinator.cell.core.PermitAnswer;
 import io.quorumfence.coordinator.cell.core.StartQuestion;
@@ -58,7 +58,7 @@ public final class GateLoop {
     private final AgentCalls calls;
     private final LongSupplier clockNs;
     private final Map<CellId, Map<HostId, AgentAddress>> addresses = new HashMap<>();
-    private final Map<CellId, List<AgentPoller>> pollers = new HashMap<>();
+    private final Map<CellId, List<AgentWatch>> pollers = new HashMap<>();
     private final List<GateListener> listeners = new ArrayList<>();
     private final ArrayDeque<GateObservation> inbox = new ArrayDeque<>();
     private final Askers askers;
@@ -83,10 +83,10 @@ public final class GateLoop {
     public void start(Map<CellId, List<AgentAddress>> cells, long restMs, long busyMs) {
         cells.forEach((cell, agents) -> {
             Map<HostId, AgentAddress> known = new HashMap<>();
-            List<AgentPoller> polling = new ArrayList<>();
+            List<AgentWatch> polling = new ArrayList<>();
             agents.forEach(agent -> {
                 known.put(agent.host(), agent);
-                polling.add(new AgentPoller(vertx, calls::status, agent, restMs, busyMs, report -> {
+                polling.add(new AgentWatch(vertx, calls.statuses(agent), agent.host(), restMs, busyMs, report -> {
                     listeners.forEach(listener -> listener.polled(cell, agent.host(), report));
                     take(new GateObservation.StatusSeen(cell, agent.host(), report));
                 }));
@@ -94,13 +94,13 @@ public final class GateLoop {
             addresses.put(cell, known);
             pollers.put(cell, polling);
         });
-        pollers.values().forEach(polling -> polling.forEach(AgentPoller::start));
+        pollers.values().forEach(polling -> polling.forEach(AgentWatch::start));
     }
 
     public void stop() {
         isStopped = true;
         vertx.cancelTimer(timer);
-        pollers.values().forEach(polling -> polling.forEach(AgentPoller::close));
+        pollers.values().forEach(polling -> polling.forEach(AgentWatch::close));
     }
 
     public void listen(GateListener listener) {
@@ -256,7 +256,7 @@ public final class GateLoop {
     /** A new request is judged only on statuses that were asked for after it. */
     private void hurryPolls(@Nullable CellId cell) {
         if (cell != null) {
-            pollers.getOrDefault(cell, List.of()).forEach(AgentPoller::hurry);
+            pollers.getOrDefault(cell, List.of()).forEach(AgentWatch::hurry);
         }
     }
 

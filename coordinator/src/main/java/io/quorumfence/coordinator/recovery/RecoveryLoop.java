@@ -72,6 +72,9 @@ public final class RecoveryLoop implements GateListener {
     /** The hosts and paths whose latest call has failed. */
     private final Set<List<?>> failing = new HashSet<>();
 
+    /** The latest survey of each host. A report leaves out the measurements that it had. */
+    private final Map<HostId, RecoveryCalls.Survey> surveys = new HashMap<>();
+
     private List<VmStatus> statuses = List.of();
     private Risks risks = Risks.NONE;
     private Map<VmId, String> logged = Map.of();
@@ -263,7 +266,10 @@ public final class RecoveryLoop implements GateListener {
     }
 
     private void poll(HostId host, Cursor cursor) {
-        call(host, RecoveryCalls.POLL, new RecoveryCalls.Poll(cursor, planner.alertsFor(host)))
+        RecoveryCalls.Survey known = surveys.getOrDefault(host, RecoveryCalls.Survey.EMPTY);
+        call(host, RecoveryCalls.POLL, new RecoveryCalls.Poll(cursor, planner.alertsFor(host), known.measured()))
+                .map(report -> report.with(report.capacity().survey().withRowsOf(known.measured(), known)))
+                .onSuccess(report -> surveys.put(host, report.capacity().survey()))
                 .map(report -> gate.isStopped() ? report : take(host, cursor, report))
                 .onComplete(report -> {
                     if (gate.isStopped()) {

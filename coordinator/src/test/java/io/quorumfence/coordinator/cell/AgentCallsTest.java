@@ -358,8 +358,8 @@ class AgentCallsTest {
     void aPollerNeverAsksTwiceAtATimeAndHurriesWhenTold() {
         List<AgentReport> seen = new ArrayList<>();
         AgentCalls calls = calls(authority.files("coordinator"));
-        AgentPoller poller =
-                new AgentPoller(vertx, calls::status, cell.address("h1"), 600_000, 1, report -> seen.add(report));
+        AgentWatch poller = new AgentWatch(
+                vertx, calls.statuses(cell.address("h1")), new HostId("h1"), 600_000, 1, report -> seen.add(report));
         context.runOnContext(now -> poller.start());
         Waits.until("first poll", () -> cell.agent("h1").received.size() == 1);
         context.runOnContext(now -> poller.pace(true));
@@ -371,7 +371,8 @@ class AgentCallsTest {
     @Test
     void aPollerThatIsHurriedDuringAPollAsksAgainAfterIt() {
         AgentCalls calls = calls(authority.files("coordinator"));
-        AgentPoller poller = new AgentPoller(vertx, calls::status, cell.address("h1"), 600_000, 1, report -> {});
+        AgentWatch poller =
+                new AgentWatch(vertx, calls.statuses(cell.address("h1")), new HostId("h1"), 600_000, 1, report -> {});
         context.runOnContext(now -> {
             poller.start();
             poller.hurry();

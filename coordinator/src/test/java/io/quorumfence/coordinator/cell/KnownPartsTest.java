@@ -9,6 +9,7 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
+import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.RecordMessage;
 import io.quorumfence.wire.api.ShortStatus;
@@ -85,7 +86,7 @@ class KnownPartsTest {
     private int poll() throws Exception {
         KnownParts.Poll poll = known.poll(H1);
         byte[] answer = answer(poll);
-        AgentStatus read = StatusReader.read(Messages.parse(answer), CELL, H1, poll);
+        AgentStatus read = read(Messages.parse(answer), poll);
         assertThat(read.equals(StatusReader.read(status(), CELL, H1, KnownParts.Lists.NONE)))
                 .isTrue();
         return answer.length;
@@ -118,8 +119,7 @@ class KnownPartsTest {
         assertThat(poll()).isGreaterThan(8000);
 
         JsonNode answer = Messages.parse(answer(known.poll(H1)));
-        assertThatThrownBy(() -> StatusReader.read(answer, CELL, H1, new KnownParts().poll(H1)))
-                .isInstanceOf(UnreadableAnswer.class);
+        assertThatThrownBy(() -> read(answer, new KnownParts().poll(H1))).isInstanceOf(UnreadableAnswer.class);
         assertThat(ShortStatus.of(Messages.toMap(status()), "none")).isEqualTo(Messages.toMap(status()));
     }
 
@@ -144,7 +144,10 @@ class KnownPartsTest {
         LongStream.rangeClosed(1, 300).forEach(this::add);
         poll();
         JsonNode answer = Messages.parse(answer(known.poll(H1)));
-        assertThatThrownBy(() -> StatusReader.read(answer, CELL, H1, new KnownParts().poll(H1)))
-                .isInstanceOf(UnreadableAnswer.class);
+        assertThatThrownBy(() -> read(answer, new KnownParts().poll(H1))).isInstanceOf(UnreadableAnswer.class);
+    }
+
+    private static AgentStatus read(JsonNode json, KnownParts.Poll poll) throws InvalidMessage, UnreadableAnswer {
+        return StatusReader.read(Messages.readResponse(json, StatusMessage.class), CELL, H1, poll.lists(json));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.api;
 
 import io.quorumfence.agent.fencing.ReplyRouter;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.net.UploadLimit;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +66,7 @@ public final class AgentApi implements Deployable {
 
     private final ReplyRouter replies;
     private boolean closing;
+    private volatile @Nullable StatusFeed status;
 
     /**
      * @param inbox takes observations on the event loop; must not block
@@ -87,9 +90,19 @@ public final class AgentApi implements Deployable {
     public Future<?> deploy(Context own) {
         Vertx vertx = own.owner();
         Waiting waiting = new Waiting(own, inbox, replies);
-        Router router = new Routes(vertx, settings, sources, waiting, this::gateDeadline).router();
+        StatusFeed feed = new StatusFeed(own, Threads.queueing("api-status", 1), new TaggedStatus(sources.status()));
+        status = feed;
+        Router router = new Routes(vertx, settings, sources, waiting, feed, this::gateDeadline).router();
         settings.addresses().forEach(address -> bind(vertx, router, address));
         return Future.succeededFuture();
+    }
+
+    /** Pushes the status to the callers that wait for it, if it has changed. Any thread; does not block. */
+    public void statusMayHaveChanged() {
+        StatusFeed feed = status;
+        if (feed != null) {
+            feed.changed();
+        }
     }
 
     private Duration gateDeadline() {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +18,13 @@ import java.util.stream.Stream;
  */
 public record ApiSources(
         Supplier<JsonObject> health,
-        Supplier<JsonObject> status,
+        Supplier<StatusMessage> status,
         Supplier<String> scrape,
         Map<String, Supplier<JsonObject>> pages,
         List<ApiCall<?>> calls) {
     public ApiSources(
             Supplier<JsonObject> health,
-            Supplier<JsonObject> status,
+            Supplier<StatusMessage> status,
             Supplier<String> scrape,
             Map<String, Supplier<JsonObject>> pages) {
         this(health, status, scrape, pages, List.of());

@@ -10,8 +10,6 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.wire.api.AgentRequests;
 import io.quorumfence.wire.api.PeerMessages;
-import io.quorumfence.wire.api.ShortStatus;
-import io.quorumfence.wire.api.StatusParts;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -47,11 +45,19 @@ final class Routes {
     private final ApiSettings settings;
     private final ApiSources sources;
     private final Waiting waiting;
+    private final StatusFeed status;
     private final Supplier<Duration> gateDeadline;
     /** Every path has one method: what is not read is posted. */
     private final Set<String> gets = new HashSet<>();
 
-    Routes(Vertx vertx, ApiSettings settings, ApiSources sources, Waiting waiting, Supplier<Duration> gateDeadline) {
+    Routes(
+            Vertx vertx,
+            ApiSettings settings,
+            ApiSources sources,
+            Waiting waiting,
+            StatusFeed status,
+            Supplier<Duration> gateDeadline) {
+        this.status = status;
         this.vertx = vertx;
         this.settings = settings;
         this.sources = sources;
@@ -81,8 +87,8 @@ final class Routes {
         sources.calls()
                 .forEach(call ->
                         post(router, call.endpoint().path(), call.right(), (request, body) -> call.serve(request)));
-        for (int status : ROUTER_STATUSES) {
-            router.errorHandler(status, request -> failed(request, status));
+        for (int code : ROUTER_STATUSES) {
+            router.errorHandler(code, request -> failed(request, code));
         }
         return router;
     }
@@ -93,14 +99,7 @@ final class Routes {
                 "/health",
                 Right.READ,
                 request -> HttpAnswers.send(request, Answer.ok(sources.health().get())));
-        get(router, "/v1/status", Right.READ, request -> {
-            String known = request.request().getHeader(StatusParts.HEADER);
-            made(
-                    request,
-                    Answer.JSON,
-                    () -> Json.encodeToBuffer(
-                            ShortStatus.of(sources.status().get().getMap(), known)));
-        });
+        get(router, "/v1/status", Right.READ, status::serve);
         get(
                 router,
                 "/metrics",

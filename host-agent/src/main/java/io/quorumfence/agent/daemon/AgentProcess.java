@@ -67,7 +67,6 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StandInCodec;
-import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.RecordMessage;
 import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
@@ -111,8 +110,7 @@ public final class AgentProcess {
     private @Nullable AgentLoop loop;
     private @Nullable StorageWorkers storages;
     private @Nullable StandInPort standIn;
-    private long shownVersion = -1;
-    private Map<String, @Nullable Object> shownRecord = Map.of();
+    private @Nullable RecordMessage shownRecord;
     private volatile boolean isShuttingDown;
     private volatile WatchdogReported told = WatchdogReported.NOTHING;
 
@@ -166,6 +164,7 @@ public final class AgentProcess {
                 () -> crash(journal),
                 port::notes);
         loop = agent;
+        agent.tellChanges(callers.api()::statusMayHaveChanged);
         local.watch(); // the first step may ask for a list
         observe(keeper, agent);
         watchHook(inbox);
@@ -469,10 +468,8 @@ public final class AgentProcess {
                             requireLoop().status(local.clusterStatus()).join();
                     StatusMessage status = ofCore.message();
                     List<StatusMessage.Alert> all = ledger.withAges(alerts.with(status.alerts()));
-                    return new JsonObject(Messages.toMap(status.ofProcess(
-                                    locks.keptMs(), isShuttingDown, Version.NUMBER, redundancy.latest())))
-                            .put("alerts", all.stream().map(Messages::toMap).toList())
-                            .put("record", ofCore.record().map(this::shown).orElse(null));
+                    return status.ofProcess(locks.keptMs(), isShuttingDown, Version.NUMBER, redundancy.latest())
+                            .with(status.vms(), ofCore.record().map(this::shown).orElse(null), all);
                 },
                 meters::scrape,
                 Map.of(
@@ -484,11 +481,10 @@ public final class AgentProcess {
                         () -> HostPages.power(local.powerLooks(), clock.nowNs())));
     }
 
-    /** The record is most of a status, and seldom changes between two polls. */
-    private synchronized Map<String, @Nullable Object> shown(CellRecord record) {
-        if (record.version() != shownVersion) {
-            shownRecord = Messages.toMap(RecordMessage.of(record));
-            shownVersion = record.version();
+    /** The record is most of a status, and seldom changes between two. */
+    private synchronized RecordMessage shown(CellRecord record) {
+        if (shownRecord == null || shownRecord.version() != record.version()) {
+            shownRecord = RecordMessage.of(record);
         }
         return shownRecord;
     }

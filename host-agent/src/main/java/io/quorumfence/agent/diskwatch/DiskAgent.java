@@ -20,8 +20,6 @@ import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.wire.api.StatusMessage;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,16 +74,14 @@ public final class DiskAgent {
     }
 
     /** Adds {@link StatusMessage.Vm#awaitsWrite}, which the agent's core does not know. */
-    private JsonObject withWrites(JsonObject status) {
+    private StatusMessage withWrites(StatusMessage status) {
         Set<VmId> awaiting = watch.awaitingWrite();
-        JsonArray vms = status.getJsonArray("vms", new JsonArray());
-        for (int i = 0; i < vms.size(); i++) {
-            JsonObject vm = vms.getJsonObject(i);
-            if (awaiting.contains(VmId.of(vm.getString("vm")))) {
-                vm.put("awaitsWrite", true);
-            }
-        }
-        return status;
+        List<StatusMessage.Vm> vms = status.vms().stream()
+                .map(vm -> awaiting.contains(vm.vm())
+                        ? new StatusMessage.Vm(vm.vm(), vm.name(), vm.pid(), vm.state(), vm.declared(), true)
+                        : vm)
+                .toList();
+        return status.with(vms, status.record(), status.alerts());
     }
 
     private CompletableFuture<Record> answer(DiskCalls.Question question) {

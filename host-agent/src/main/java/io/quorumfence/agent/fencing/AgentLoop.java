@@ -65,6 +65,7 @@ public final class AgentLoop {
 
     private volatile CoreView view;
     private volatile Verdicts verdicts;
+    private volatile Runnable changed = () -> {};
     private volatile long worstDelayNs;
     private volatile long movedNs;
     private volatile long awakeNs;
@@ -140,6 +141,11 @@ public final class AgentLoop {
         return view;
     }
 
+    /** Runs after each step that has decided something, or has another record or other VMs. It must not block. */
+    public void tellChanges(Runnable listener) {
+        changed = listener;
+    }
+
     /** As of the last tick. */
     public Verdicts verdicts() {
         return verdicts;
@@ -209,7 +215,13 @@ public final class AgentLoop {
             if (observation == TICK) {
                 verdicts = Verdicts.of(own, nowNs);
             }
+            CoreView before = view;
             view = CoreView.of(own);
+            if (!step.events().isEmpty()
+                    || view.recordVersion() != before.recordVersion()
+                    || !view.vms().equals(before.vms())) {
+                changed.run();
+            }
             if (movedNs > 0 && nowNs - movedNs > PAUSE_NS) {
                 awakeNs = nowNs;
             }

@@ -154,8 +154,9 @@ public final class RecoverySurvey {
             List<VmEntry> running = vms.stream()
                     .filter(vm -> scan.active().containsKey(vm.vm()))
                     .toList();
-            usage = meter.measure(running, nowNs);
+            // The sizes first: the usage's serial stands for both.
             migrations.ifPresent(access -> estimates = estimate(access, running));
+            usage = meter.measure(running, nowNs).map(it -> new HostUsage(it.cpus(), it.cpuPercent(), it.vms(), nowNs));
         }
         migrations.ifPresent(any -> checkMigrations(scan, nowNs));
         boolean isDue = nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS;

@@ -6,6 +6,8 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.testkit.Ports;
+import io.quorumfence.wire.api.StatusMessage;
+import io.quorumfence.wire.api.StatusPush;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -28,6 +30,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -47,6 +50,9 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
     private @Nullable TestAuthority authority;
     private final ReplyRouter replies = new ReplyRouter(1);
     private int port;
+    private @Nullable AgentApi api;
+
+    volatile Supplier<StatusMessage> status = Statuses::idle;
 
     @Override
     public void beforeEach(ExtensionContext context) throws Exception {
@@ -103,6 +109,19 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
         port = Ports.reserve();
         deployed(port);
         Ports.awaitListener("127.0.0.1", port);
+    }
+
+    AgentApi api() {
+        return Objects.requireNonNull(api);
+    }
+
+    /** Asks as a coordinator that has seen the status with this tag. */
+    Future<HttpResponse<Buffer>> awaitStatus(String tag, long waitMs) throws Exception {
+        return client("coordinator")
+                .request(HttpMethod.GET, SocketAddress.inetSocketAddress(port, "127.0.0.1"), port, "h1", "/v1/status")
+                .putHeader(StatusPush.SEEN, tag)
+                .putHeader(StatusPush.WAIT_MS, Long.toString(waitMs))
+                .send();
     }
 
     ReplyRouter replies() {
@@ -172,11 +191,12 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
                 deadline);
         ApiSources sources = new ApiSources(
                 () -> new JsonObject().put("status", "up"),
-                () -> new JsonObject().put("host", "h1"),
+                () -> status.get(),
                 () -> "quorumfence_up 1\n",
                 Map.of("/v1/hook", () -> new JsonObject().put("mode", "warn")));
         AgentApi made = new AgentApi(settings, sources, this::inbox, () -> 0, replies);
         vertx().deployVerticle(made).await(60, TimeUnit.SECONDS);
+        api = made;
         return made;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.agent.api.AgentApi;
 import io.quorumfence.agent.api.ApiSettings;
 import io.quorumfence.agent.api.ApiSources;
+import io.quorumfence.agent.api.Statuses;
 import io.quorumfence.agent.api.TestAuthority;
 import io.quorumfence.agent.fencing.ReplyRouter;
 import io.quorumfence.agent.peer.PeerSettings.Door;
@@ -94,7 +95,7 @@ class LoopStaysFreeTest {
         ReplyRouter replies = new ReplyRouter(1);
         AgentApi api = new AgentApi(
                 settings,
-                new ApiSources(JsonObject::new, JsonObject::new, () -> "", Map.of()),
+                new ApiSources(JsonObject::new, Statuses::idle, () -> "", Map.of()),
                 asked -> replies.deliver(
                         new ReplyCommand.ReplyOpinion(((RequestObservation) asked).reply(), Opinion.SILENT, false)),
                 () -> 0,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorumfence.agent.api.AgentApi;
 import io.quorumfence.agent.api.ApiSettings;
 import io.quorumfence.agent.api.ApiSources;
+import io.quorumfence.agent.api.Statuses;
 import io.quorumfence.agent.api.TestAuthority;
 import io.quorumfence.agent.fencing.ReplyRouter;
 import io.quorumfence.agent.peer.PeerSettings.Door;
@@ -365,7 +366,7 @@ class PeerCallsTest {
 
     private void agent(String certificate, String address, Core core) throws Exception {
         ApiSettings settings = new ApiSettings(H2, Set.of(H1, H2, H3), List.of(address), port, tls(certificate));
-        ApiSources sources = new ApiSources(JsonObject::new, JsonObject::new, () -> "", Map.of());
+        ApiSources sources = new ApiSources(JsonObject::new, Statuses::idle, () -> "", Map.of());
         ReplyRouter replies = new ReplyRouter(1);
         AgentApi api = new AgentApi(
                 settings,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
+import io.quorumfence.agent.api.Statuses;
 import io.quorumfence.agent.fencing.ReplyRouter;
 import io.quorumfence.agent.peer.PeerSettings;
 import io.quorumfence.agent.peer.TlsFiles;
@@ -33,7 +34,7 @@ class RecoveryAgentTest {
             throws InvalidMessage {
         RecoveryAgent agent = agent(directory);
         ApiCall<?> call =
-                agent.extend(new ApiSources(JsonObject::new, JsonObject::new, () -> "", Map.of())).calls().stream()
+                agent.extend(new ApiSources(JsonObject::new, Statuses::idle, () -> "", Map.of())).calls().stream()
                         .filter(one -> one.endpoint().path().equals("/v1/recovery/memory"))
                         .findFirst()
                         .orElseThrow();

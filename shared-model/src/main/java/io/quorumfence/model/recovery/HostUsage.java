@@ -2,6 +2,7 @@ package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.VmId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a host and its VMs use, as the host's agent measures it. The planner weighs hosts by it, and the API shows it to
@@ -9,10 +10,16 @@ import java.util.List;
  *
  * @param cpuPercent 0 to 100, of all the host's CPUs
  * @param vms the running VMs that the agent could measure
+ * @param serial names this measurement for a {@link RecoveryCalls.Poll}; null from an agent of 0.6
  */
-public record HostUsage(int cpus, int cpuPercent, List<Vm> vms) {
+public record HostUsage(
+        int cpus, int cpuPercent, List<Vm> vms, @Nullable Long serial) {
     public HostUsage {
         vms = List.copyOf(vms);
+    }
+
+    public HostUsage(int cpus, int cpuPercent, List<Vm> vms) {
+        this(cpus, cpuPercent, vms, null);
     }
 
     /**

@@ -74,8 +74,18 @@ public final class RecoveryCalls {
         }
     }
 
-    /** Asks for a report, and names the alerts that this agent shall raise for the cell. */
-    public record Poll(Cursor cursor, List<Notice> alerts) {}
+    /**
+     * Asks for a report, and names the alerts that this agent shall raise for the cell. The agent answers once its
+     * catalog has changed, or after a second.
+     *
+     * @param measured the {@link HostUsage#serial} that the caller has, so that the report can leave its rows out
+     */
+    public record Poll(
+            Cursor cursor, List<Notice> alerts, @Nullable Long measured) {
+        public Poll(Cursor cursor, List<Notice> alerts) {
+            this(cursor, alerts, null);
+        }
+    }
 
     /** Alerts that the agent raises for the cell until 5 s after the last call that names them. */
     public record Alerts(List<Notice> alerts) {}
@@ -124,7 +134,18 @@ public final class RecoveryCalls {
             @Nullable List<String> capabilities,
             StopCalls.@Nullable Progress stops,
             IntentBook.@Nullable Shared intents,
-            @Nullable List<OverdueJob> overdue) {}
+            @Nullable List<OverdueJob> overdue) {
+        public Report with(Survey survey) {
+            Capacity same = new Capacity(
+                    capacity.trouble,
+                    capacity.totalMiB,
+                    capacity.availableMiB,
+                    capacity.missing,
+                    capacity.migrations,
+                    survey);
+            return new Report(feed, same, capabilities, stops, intents, overdue);
+        }
+    }
 
     /**
      * A recurring job of the agent that has no recent success.
@@ -176,6 +197,25 @@ public final class RecoveryCalls {
             @Nullable HostUsage usage) {
         /** Of a host that has nothing to report. */
         public static final Survey EMPTY = new Survey(List.of(), List.of(), null, true, null, null, null, null, null);
+
+        /** Names the measurement of the host's VMs; null if there is none, or the agent does not name it. */
+        public @Nullable Long measured() {
+            return usage == null ? null : usage.serial();
+        }
+
+        /** If this is of that measurement, takes its rows about each VM from the other survey. */
+        public Survey withRowsOf(@Nullable Long serial, Survey other) {
+            if (serial == null || usage == null || !serial.equals(usage.serial())) {
+                return this;
+            }
+            Survey rest = with(new HostUsage(
+                    usage.cpus(), usage.cpuPercent(), other.usage == null ? List.of() : other.usage.vms(), serial));
+            List<MigrationReport.Size> sizes = other.migration == null ? List.of() : other.migration.sizes();
+            return migration == null
+                    ? rest
+                    : rest.with(
+                            new MigrationReport(migration.transfers(), migration.links(), sizes, migration.refusals()));
+        }
 
         public Survey with(List<Obstacle> found) {
             return new Survey(findings, shutOff, vitals, direct, found, shutdown, migration, hugePages, usage);

@@ -35,6 +35,7 @@ public final class Messages {
             .addMixIn(HostId.class, AsItsValue.class)
             .addMixIn(StorageId.class, AsItsValue.class)
             .addMixIn(VmId.class, AsItsValue.class)
+            .addMixIn(RecoveryCalls.Poll.class, WithoutNulls.class)
             .addMixIn(RecoveryCalls.Start.class, WithoutNulls.class)
             .addMixIn(RecoveryCalls.Migrate.class, WithoutNulls.class)
             .addMixIn(RecoveryCalls.Edit.class, WithoutNulls.class)

@@ -14,8 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** Moves the long lists of a status into {@link StatusParts}, without those that the caller has. Pure; any thread. */
 public final class ShortStatus {
     private static final int LONG_LIST = 16;
-    /** A part ends at one permit in 2^7, chosen by its id, so that a change leaves the other parts as they were. */
-    private static final int PART_BITS = 7;
+    /**
+     * A part ends at one permit in 2^n, chosen by its id, so that a change leaves the other parts as they were. Small
+     * parts make a change cheap, and n grows until there are about this many.
+     */
+    private static final int PARTS = 32;
+
+    private static final int PART_BITS_MIN = 3;
+    private static final int PART_BITS_MAX = 7;
 
     private static final long MIX = 0x9E3779B97F4A7C15L;
 
@@ -64,10 +70,13 @@ public final class ShortStatus {
         if (!(record.get("permits") instanceof List<?> rows) || rows.size() < LONG_LIST) {
             return record;
         }
+        int bits = Math.min(
+                PART_BITS_MAX,
+                Math.max(PART_BITS_MIN, Integer.SIZE - Integer.numberOfLeadingZeros(rows.size() / PARTS)));
         int from = 0;
         for (int at = 0; at < rows.size(); at++) {
             long id = ((Number) Objects.requireNonNull(((Map<?, ?>) rows.get(at)).get("id"))).longValue();
-            if (at == rows.size() - 1 || (id * MIX) >>> (Long.SIZE - PART_BITS) == 0) {
+            if (at == rows.size() - 1 || (id * MIX) >>> (Long.SIZE - bits) == 0) {
                 permits.add(part("rows", rows.subList(from, at + 1)));
                 from = at + 1;
             }
@@ -110,6 +119,8 @@ public final class ShortStatus {
             for (Object item : items) {
                 hash = digest(hash, item);
             }
+        } else if (value instanceof Long number) {
+            hash = mixed(mixed(hash, number.intValue()), (int) (number >>> Integer.SIZE));
         } else {
             String text = String.valueOf(value);
             for (int at = 0; at < text.length(); at++) {

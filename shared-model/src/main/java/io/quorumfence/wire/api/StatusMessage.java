@@ -88,6 +88,36 @@ public record StatusMessage(
                 causes);
     }
 
+    /** With other VMs, record and alerts. */
+    public StatusMessage with(List<Vm> own, @Nullable RecordMessage known, List<Alert> standing) {
+        return new StatusMessage(
+                v,
+                cell,
+                host,
+                index,
+                counter,
+                bootId,
+                phase,
+                nowNs,
+                lease,
+                terms,
+                arming,
+                keeper,
+                selfFence,
+                storages,
+                hosts,
+                own,
+                vmsComplete,
+                known,
+                standing,
+                cluster,
+                imageLockMs,
+                shuttingDown,
+                version,
+                redundancy,
+                causes);
+    }
+
     /** The hosts other than the reporting one. */
     public Stream<Peer> peers() {
         return hosts.stream().filter(Peer.class::isInstance).map(Peer.class::cast);

@@ -25,6 +25,21 @@ class MessagesTest {
 
     @ParameterizedTest(name = "{index}")
     @MethodSource("releasedStatuses")
+    void aStatusIsWholeAgainWithItsTimesAndNoOtherNumberOfThem(String line) throws Exception {
+        StatusMessage status = Messages.readResponse(JSON.readTree(line), StatusMessage.class);
+        StatusTimes.Split split = StatusTimes.split(status);
+
+        assertThat(StatusTimes.with(split.timeless(), split.times())).isEqualTo(status);
+        assertThat(JSON.writeValueAsString(Messages.toMap(split.timeless())))
+                .doesNotContainPattern("(AgeMs|ForMs|InMs|sinceMs|remainingMs|nowNs)\":-?[1-9]");
+        for (String wrong :
+                List.of("", "soon", split.times() + ",1", split.times().replaceFirst(".*?,", ""))) {
+            assertThatThrownBy(() -> StatusTimes.with(status, wrong)).isInstanceOf(InvalidMessage.class);
+        }
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("releasedStatuses")
     void aReleasedStatusIsReadAndWrittenBackUnchanged(String line) throws Exception {
         StatusMessage status = Messages.readResponse(JSON.readTree(line), StatusMessage.class);
 

@@ -15,9 +15,12 @@ public record AgentTrack(
     public static final AgentTrack UNTRIED = new AgentTrack(null, null, StorageRound.UNMEASURED);
 
     AgentTrack with(AgentReport report) {
-        // Polls of one agent never overlap; a late one that slipped through must not bring an older view back.
+        // A late report must not bring an older view back. It may still be the newest answer.
         if (latest != null && report.startedNs() < latest.startedNs()) {
-            return this;
+            return report instanceof Answered late
+                            && answeredSince(late.startedNs()).isEmpty()
+                    ? new AgentTrack(latest, late, storage.with(late))
+                    : this;
         }
         return report instanceof Answered answer
                 ? new AgentTrack(report, answer, storage.with(answer))

@@ -434,9 +434,13 @@ public final class HostRecovery {
                             intents.since(feeds.position(poll.cursor()), agenda.nowNs), core.starting());
                     agenda.issue(
                             new HostCommand.Assess(core.surveyed()),
-                            found -> agenda.reply(caller, report(feed, shared, found)),
+                            found -> agenda.reply(caller, shortened(report(feed, shared, found), poll)),
                             agenda.failing(caller));
                 }));
+    }
+
+    private static RecoveryCalls.Report shortened(RecoveryCalls.Report whole, RecoveryCalls.Poll poll) {
+        return whole.with(whole.capacity().survey().withRowsOf(poll.measured(), RecoveryCalls.Survey.EMPTY));
     }
 
     private RecoveryCalls.Report report(
