@@ -1,6 +1,7 @@
 package io.quorumfence.bench;
 
 import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.recovery.core.Planner;
 import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
 import io.quorumfence.model.CellId;
@@ -29,7 +30,7 @@ final class PlacementLoad implements IntSupplier {
     private static final UUID BOOT = new UUID(0, 1);
 
     private final Planner planner =
-            new Planner(new CellId("bench"), RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", false);
+            new Planner(new CellId("bench"), RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", GatePolicy.standard());
     private final List<HostId> hosts;
     private final CellFacts facts;
     private int plans;

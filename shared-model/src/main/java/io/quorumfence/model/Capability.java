@@ -21,7 +21,9 @@ public enum Capability {
     DEVICE_TRUST,
     STOPS,
     UNKNOWN_FIELDS,
-    INTENTS;
+    INTENTS,
+    /** {@code RecoveryCalls.STARTS} and {@code LEAD}. */
+    START_LISTS;
 
     public static List<String> announced() {
         return Stream.of(values()).map(Capability::name).toList();

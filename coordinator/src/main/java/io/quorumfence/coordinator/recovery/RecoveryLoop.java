@@ -101,7 +101,7 @@ public final class RecoveryLoop implements GateListener {
                     cell,
                     settings,
                     Long.toHexString(UUID.randomUUID().getLeastSignificantBits()),
-                    config.siblingsRequired().contains(cell));
+                    gate.state().policy());
             // Connections of its own: long polls must not take the gate's.
             RecoveryLoop loop = new RecoveryLoop(vertx, gate, gateCalls.withOwnConnections(), cell, planner, meters);
             gate.listen(loop);
@@ -384,10 +384,11 @@ public final class RecoveryLoop implements GateListener {
     }
 
     private Future<?> carryOut(RecoveryCommand command) {
-        if (command instanceof RecoveryCommand.StartVm start) {
-            return call(start.agent(), RecoveryCalls.START, start.order()).onSuccess(receipt -> {
+        if (command instanceof RecoveryCommand.BidForLead lead) {
+            return call(lead.agent(), RecoveryCalls.LEAD, lead.bid()).onSuccess(receipt -> {
+                planner.bidAnswered(receipt.accepted(), gate.nowNs());
                 if (receipt.accepted()) {
-                    planner.accepted(start.order().permit(), gate.nowNs());
+                    stepSoon();
                 }
             });
         }

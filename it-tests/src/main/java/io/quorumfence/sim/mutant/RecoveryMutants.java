@@ -39,6 +39,18 @@ final class RecoveryMutants {
                                 "if (awaitsOrder(permit, down)) {",
                                 "if (awaitsOrder(permit, down) && permit.requestId().startsWith(ownPrefix)) {")
                         .shownBy("recovery-after-coordinator-death"),
+                inCoordinator("every-coordinator-leads", "Lead.java", "nowNs >= followUntilNs", "true")
+                        .shownBy("full-host"),
+                inCoordinator("lists-are-throttled", "StartQueue.java", "? question.isListed()", "? false")
+                        .shownBy("full-host"),
+                inCoordinator("no-recall", "Launches.java", "unusedNs > RECALL_NS", "false")
+                        .shownBy("full-host-drained-destination"),
+                inAgent("list-starts-all-at-once", "StartTurns.java", "begunNs.size() < atOnce", "true")
+                        .shownBy("full-host"),
+                inAgent("leader-stays-for-ever", "Leadership.java", "nowNs < untilNs", "!leader.isEmpty()")
+                        .shownBy("full-host-leader-dies-early"),
+                inAgent("waiting-start-loses-its-permit", "VmStarter.java", "core.jobs.queued.contains(vm)", "false")
+                        .shownBy("full-host-slow-starts"),
                 inCoordinator(
                                 "failing-host-tried-for-ever",
                                 "Placer.java",
@@ -54,6 +66,11 @@ final class RecoveryMutants {
     }
 
     private static Mutant inCoordinator(String name, String file, String find, String replace) {
-        return new Mutant(name, "I7", "", 0, List.of(new Mutant.Edit(COORDINATOR, file, find, replace)), "", List.of());
+        return Mutant.of(name, "I7").and(new Mutant.Edit(COORDINATOR, file, find, replace));
+    }
+
+    private static Mutant inAgent(String name, String file, String find, String replace) {
+        return Mutant.of(name, "I7")
+                .and(new Mutant.Edit("host-agent/src/main/java/io/quorumfence/agent/vm/core/", file, find, replace));
     }
 }

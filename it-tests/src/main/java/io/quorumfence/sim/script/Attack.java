@@ -107,6 +107,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 FirmwareAttacks.all(),
                 LeftImageAttacks.all(),
                 DirectPermitAttacks.all(),
+                FullHostAttacks.all(),
                 DegradedHostAttacks.all(),
                 HangingHostAttacks.all(),
                 HostResetAttacks.all(),

@@ -39,6 +39,9 @@ public final class SimPlanner {
     /** As if the timer of its steps had been lost. */
     public boolean skipsSteps;
 
+    /** How often it has asked its gate for a permit. */
+    public int requests;
+
     private final SimCell cell;
     private final SimRecovery recovery;
     private final SimCoordinator gate;
@@ -65,7 +68,7 @@ public final class SimPlanner {
                 base.migrationPlane(),
                 base.migrationUnsafe(),
                 recovery.moves);
-        planner = new Planner(cell.host(0).config.cell(), settings, process, false);
+        planner = new Planner(cell.host(0).config.cell(), settings, process, gate.state().policy());
         cell.time.after(cell.upTo(TICK_NS), this::tick);
     }
 
@@ -281,6 +284,7 @@ public final class SimPlanner {
             cell.trace.note(cell.time.nowNs(), "planner: " + command);
         }
         if (command instanceof RecoveryCommand.AskGate ask) {
+            requests++;
             recovery.intents.look();
             recovery.guests.checkOrder(ask.question().vm(), planner.catalog());
             gate.ask(
@@ -289,10 +293,11 @@ public final class SimPlanner {
                     permit -> cell.allowed(ask.question().vm(), permit));
         } else if (command instanceof RecoveryCommand.CancelRequest cancel) {
             gate.cancel(cancel.id());
-        } else if (command instanceof RecoveryCommand.StartVm start) {
-            call(start.agent(), RecoveryCalls.START, start.order(), receipt -> {
+        } else if (command instanceof RecoveryCommand.BidForLead lead) {
+            call(lead.agent(), RecoveryCalls.LEAD, lead.bid(), receipt -> {
+                planner.bidAnswered(receipt.accepted(), gate.nowNs());
                 if (receipt.accepted()) {
-                    planner.accepted(start.order().permit(), gate.nowNs());
+                    stepSoon();
                 }
             });
         } else if (command instanceof RecoveryCommand.MigrateVm move) {

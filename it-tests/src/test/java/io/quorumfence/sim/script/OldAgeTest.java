@@ -12,6 +12,7 @@ import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.cell.core.AgentReport;
 import io.quorumfence.coordinator.cell.core.AgentStatus;
 import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.cell.core.OwnVms;
 import io.quorumfence.coordinator.gate.core.GateObservation;
 import io.quorumfence.coordinator.gate.core.GateState;
@@ -66,7 +67,7 @@ class OldAgeTest {
     private final Map<HostId, AgentStatus> statuses = new HashMap<>();
     private final CellId cell = sample.h(1).config.cell();
     private final Planner planner =
-            new Planner(cell, RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", false);
+            new Planner(cell, RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", GatePolicy.standard());
     private final CellConditions conditions = new CellConditions();
     private final Map<HostId, Long> polled = new HashMap<>();
     private GateState gate = (GateState) field(field(sample.coordinator, "gate"), "state");

@@ -695,6 +695,12 @@ public final class Catalog {
                         .isPresent();
     }
 
+    /** Protected VMs first, then by priority. */
+    public Comparator<VmEntry> byImportance() {
+        return Comparator.<VmEntry, Boolean>comparing(entry -> entry.profile().bestEffort())
+                .thenComparingInt(entry -> -policy(entry).priorityOrDefault());
+    }
+
     /** Why the entry may not describe the VM as it last was. */
     public Optional<Machine.Hold> hold(VmEntry entry) {
         return isBehind(entry.vm())

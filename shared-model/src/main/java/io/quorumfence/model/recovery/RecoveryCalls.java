@@ -6,6 +6,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,16 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveryCalls {
     public static final AgentEndpoint<Poll, Report> POLL =
             AgentEndpoint.of("/v1/recovery/poll", Poll.class, Report.class);
+    /** Only for and from version 0.6, which has no {@link #STARTS}. */
     public static final AgentEndpoint<Start, Receipt> START =
             AgentEndpoint.of("/v1/recovery/start", Start.class, Receipt.class);
+
+    public static final AgentEndpoint<StartList, Receipt> STARTS =
+            AgentEndpoint.of("/v1/recovery/starts", StartList.class, Receipt.class);
+    /** Accepted unless another coordinator leads. */
+    public static final AgentEndpoint<Bid, Receipt> LEAD =
+            AgentEndpoint.of("/v1/recovery/lead", Bid.class, Receipt.class);
+
     public static final AgentEndpoint<Migrate, Receipt> MIGRATE =
             AgentEndpoint.of("/v1/recovery/migrate", Migrate.class, Receipt.class);
     public static final AgentEndpoint<Edit, Receipt> EDIT =
@@ -51,6 +60,15 @@ public final class RecoveryCalls {
     /** Whether the coordinator that made this request id also orders the start of a permit that is redeemed. */
     public static boolean isDirect(String requestId) {
         return requestId.startsWith(REQUEST_PREFIX) && requestId.endsWith(DIRECT_SUFFIX);
+    }
+
+    /** Cuts two lists into messages with at most so many of each. */
+    private static <A, B, M> List<M> parts(List<A> one, List<B> other, int size, BiFunction<List<A>, List<B>, M> message) {
+        return IntStream.iterate(0, from -> from < Math.max(one.size(), other.size()), from -> from + size)
+                .mapToObj(from -> message.apply(
+                        one.stream().skip(from).limit(size).toList(),
+                        other.stream().skip(from).limit(size).toList()))
+                .toList();
     }
 
     /**
@@ -107,12 +125,7 @@ public final class RecoveryCalls {
 
         /** As many messages as it takes; none if no VM has a destination. */
         public static List<Destinations> of(List<Destination> restarts, List<VmId> migrations) {
-            return IntStream.iterate(
-                            0, from -> from < Math.max(restarts.size(), migrations.size()), from -> from + VMS_PER_CALL)
-                    .mapToObj(from -> new Destinations(
-                            restarts.stream().skip(from).limit(VMS_PER_CALL).toList(),
-                            migrations.stream().skip(from).limit(VMS_PER_CALL).toList()))
-                    .toList();
+            return parts(restarts, migrations, VMS_PER_CALL, Destinations::new);
         }
     }
 
@@ -284,6 +297,29 @@ public final class RecoveryCalls {
      * @param source null unless an operator starts a stopped VM
      */
     public record Start(VmId vm, long run, long permit, long edit, InventoryCalls.@Nullable Source source) {}
+
+    /**
+     * What one host shall start. It works through the list by itself. May be repeated.
+     *
+     * @param starts they join those of earlier lists that still wait, where the most important goes first
+     * @param recalled permits that the host gives back, unless their starts have begun
+     * @param atOnce how many starts may be under way; 0 for any number
+     */
+    public record StartList(List<Start> starts, List<Long> recalled, int atOnce) {
+        /** Keeps a request within the size that agents accept. */
+        private static final int PER_CALL = 128;
+
+        /** As many messages as it takes. */
+        public static List<StartList> of(List<Start> starts, List<Long> recalled, int atOnce) {
+            return parts(starts, recalled, PER_CALL, (some, back) -> new StartList(some, back, atOnce));
+        }
+    }
+
+    /** A coordinator's process asks to lead the restarts, or to go on leading them. */
+    public record Bid(String process) {
+        /** For so long after its last bid, no other coordinator gets the lead. */
+        public static final Duration TERM = Duration.ofSeconds(3);
+    }
 
     /**
      * Live-migrate the VM to another member. May be repeated.

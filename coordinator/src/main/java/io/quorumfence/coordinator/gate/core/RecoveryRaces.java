@@ -4,7 +4,7 @@ import io.quorumfence.coordinator.cell.core.Reason;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import java.util.stream.Stream;
 
-/** Every coordinator asks for each restart, and all but one are refused. That needs nothing from an operator. Pure. */
+/** If several coordinators ask for one restart, all but one are refused. That needs nothing from an operator. Pure. */
 public final class RecoveryRaces {
     public static final String NEXT_STEP =
             "Nothing. The VM runs or is being started, and recovery asks again if needed.";

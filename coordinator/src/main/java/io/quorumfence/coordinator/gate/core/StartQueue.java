@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.cell.core.CellState.Start;
 import io.quorumfence.coordinator.cell.core.CellView;
 import io.quorumfence.coordinator.cell.core.GatePolicy.Throttle;
 import io.quorumfence.coordinator.cell.core.Reason;
+import io.quorumfence.coordinator.cell.core.StartQuestion;
 import io.quorumfence.coordinator.gate.core.Finding.AskPermit;
 import io.quorumfence.coordinator.gate.core.Finding.NotYet;
 import io.quorumfence.coordinator.gate.core.Stage.Granting;
@@ -32,7 +33,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Limits how many VMs start at once, so that a failover does not overload the other hosts. No safety rests on it. Each
  * permit takes a place on its destination and in its cell until its VM runs. Free places go to protected VMs before
- * best-effort ones, then to the higher priority, then to the earlier request.
+ * best-effort ones, then to the higher priority, then to the earlier request. A destination with a list of starts
+ * keeps to its limit by itself, so the permits beyond that limit are granted at once and take no place in the cell.
  */
 public final class StartQueue {
     /** A request that waits for its turn is judged anew this often, in case its answer has become no. */
@@ -56,13 +58,18 @@ public final class StartQueue {
         }
 
         void take(HostId destination) {
+            inCell += isFull(destination) ? 0 : 1;
             onHost.merge(destination, 1, Integer::sum);
-            inCell++;
         }
 
-        boolean isFree(HostId destination) {
-            boolean host = limit.perDestination() == 0 || onHost.getOrDefault(destination, 0) < limit.perDestination();
-            return host && (limit.perCell() == 0 || inCell < limit.perCell());
+        boolean admits(StartQuestion question) {
+            return isFull(question.destination())
+                    ? question.isListed()
+                    : limit.perCell() == 0 || inCell < limit.perCell();
+        }
+
+        private boolean isFull(HostId destination) {
+            return limit.perDestination() > 0 && onHost.getOrDefault(destination, 0) >= limit.perDestination();
         }
 
         String words(HostId destination) {
@@ -112,7 +119,7 @@ public final class StartQueue {
         for (int i = 0; i < line.size(); i++) {
             StartRequest request = line.get(i);
             HostId destination = request.question().destination();
-            if (!places.isFree(destination)) {
+            if (!places.admits(request.question())) {
                 stay(turn, request, i + 1, line.size(), places);
             } else {
                 places.take(destination); // also kept for one whose last host is being asked again

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.recovery.core;
 
 import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.cell.core.Inputs;
 import io.quorumfence.coordinator.gate.core.Verdict;
 import io.quorumfence.coordinator.recovery.core.forecast.Balancer;
@@ -109,11 +110,11 @@ public final class Planner {
 
     /**
      * @param process makes the request ids of this planner unique
-     * @param namesSiblings whether the cell's gate requires siblings in a request
+     * @param gate that of the coordinator
      */
-    public Planner(CellId cell, RecoverySettings settings, String process, boolean namesSiblings) {
+    public Planner(CellId cell, RecoverySettings settings, String process, GatePolicy gate) {
         this.settings = settings;
-        restarts = new Restarts(cell, process, namesSiblings);
+        restarts = new Restarts(cell, process, gate);
         intents = new Intents(process, returns);
         precedence = new Precedence(intents, stops, maintenance, returns);
     }
@@ -194,9 +195,9 @@ public final class Planner {
                 .ifPresent(known -> catalog.merge(known.ended(end.state())));
     }
 
-    /** The destination has taken the start order for this permit. */
-    public void accepted(long permit, long nowNs) {
-        restarts.accepted(permit, nowNs);
+    /** An agent has answered a {@link RecoveryCommand.BidForLead}. Step soon if it has accepted. */
+    public void bidAnswered(boolean isAccepted, long nowNs) {
+        restarts.bidAnswered(isAccepted, nowNs);
     }
 
     /**

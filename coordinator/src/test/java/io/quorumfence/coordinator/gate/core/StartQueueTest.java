@@ -41,12 +41,16 @@ class StartQueueTest {
     }
 
     private void batch(int count, HostId to, int priority) {
+        batch(count, to, priority, false);
+    }
+
+    private void batch(int count, HostId to, int priority, boolean isListed) {
         List<StartAsked> asked = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             VmId vm = new VmId(new UUID(7, vms.size() + 1L));
             vms.add(vm);
             asked.add(new StartAsked(
-                    vms.size(), id(vm), new StartQuestion(vm, bench.h1.id, to, List.of(), null, priority)));
+                    vms.size(), id(vm), new StartQuestion(vm, bench.h1.id, to, List.of(), null, priority, isListed)));
         }
         bench.step(new BatchAsked(asked));
         bench.passMs(1).statuses();
@@ -112,6 +116,15 @@ class StartQueueTest {
         assertThat(StartQueue.placeOf(bench.state, request(3))).isEqualTo(1);
         assertThat(StartQueue.placeOf(bench.state, request(5))).isEqualTo(3);
         assertThat(((Verdict.Pending) request(4).shown()).text()).contains("place 4 of 5", "2 on host h2 (at most 2)");
+    }
+
+    @Test
+    void aListGetsAllItsPermitsAndTakesOnlyItsHostsPlacesInTheCell() {
+        dead(2, 3);
+        batch(5, bench.h2.id, 0, true);
+        assertThat(asked()).containsExactly(1, 2, 3, 4, 5);
+        batch(3, bench.h3.id, 0, true);
+        assertThat(asked()).containsExactly(1, 2, 3, 4, 5, 6);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.cell.core.AgentStatus;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.protocol.CellStatus;
 import io.quorumfence.coordinator.protocol.Health;
 import io.quorumfence.coordinator.recovery.core.Planner;
@@ -29,7 +30,7 @@ class TwoWritersTest {
     private final GateBench bench = new GateBench();
     private final CellConditions conditions = new CellConditions();
     private final Planner planner =
-            new Planner(new CellId("lab1"), RecoverySettings.standard(RecoverySettings.Mode.MANUAL), "p", false);
+            new Planner(new CellId("lab1"), RecoverySettings.standard(RecoverySettings.Mode.MANUAL), "p", GatePolicy.standard());
     private Optional<Planner> recovery = Optional.empty();
 
     private CellStatus after(int seconds) {

@@ -58,9 +58,9 @@ class BusyDestinationTest {
         assertThat(rig.destinations(1)).hasSize(12).containsOnly(H2);
         for (VmEntry vm : vms) {
             rig.grant(vm, H2);
-            assertThat(rig.run(1)).anyMatch(RecoveryCommand.StartVm.class::isInstance);
+            assertThat(rig.run(1)).anyMatch(PlannerRig::isOrder);
             slow(what);
-            assertThat(rig.run(6)).isNotEmpty().allMatch(RecoveryCommand.StartVm.class::isInstance);
+            assertThat(rig.run(6)).isNotEmpty().allMatch(PlannerRig::isOrder);
             assertThat(rig.planner.statuses()).noneMatch(one -> one.phase() == Phase.BLOCKED);
             assertThat(rig.alerts()).doesNotContain("recovery-blocked");
             rig.arrive(vm.vm(), H2);
@@ -116,6 +116,31 @@ class BusyDestinationTest {
     }
 
     @Test
+    void aVmWaitsForTheNewsOfALivingHostThatIsNotBusy() {
+        VmEntry vm = rig.vm(H1);
+        rig.run(1);
+        rig.feeds.put(H2, rig.catalog.since(0));
+        rig.catalog.merge(
+                new Catalog.Sync(List.of(new Catalog.Change(vm.vm(), vm.run() + 1, 0, H2)), List.of(), List.of()));
+
+        assertThat(rig.asks(20)).isEmpty();
+        assertThat(rig.status(vm).phase()).isEqualTo(Phase.WAITING);
+        assertThat(rig.alerts()).doesNotContain("recovery-held");
+
+        rig.run(20);
+        assertThat(rig.status(vm).phase()).isEqualTo(Phase.HELD);
+    }
+
+    @Test
+    void aListIsNotRepeatedOnceItsHostReportsIt() {
+        VmEntry vm = rig.vm(H1);
+        rig.grant(vm, H2);
+        assertThat(rig.run(1)).containsExactly(PlannerRig.order(H2, vm, 1));
+        rig.starting.put(H2, List.of(vm.vm()));
+        assertThat(rig.run(60)).isEmpty();
+    }
+
+    @Test
     void aHostThatHangsInItsStartsLosesItsPermitAndItsQueue() {
         VmEntry first = rig.vm(H1);
         rig.vm(H1);
@@ -123,7 +148,7 @@ class BusyDestinationTest {
         assertThat(rig.destinations(1)).containsExactly(H2);
         slow("libvirt");
         rig.host(H3, 4_096);
-        assertThat(rig.run(28)).allMatch(RecoveryCommand.StartVm.class::isInstance);
+        assertThat(rig.run(28)).allMatch(PlannerRig::isOrder);
 
         assertThat(rig.run(6))
                 .anyMatch(RecoveryCommand.DropPermit.class::isInstance)

@@ -95,7 +95,7 @@ class MachinePlacementTest {
         assertThat(rig.run(3)).isEmpty();
         assertThat(rig.status(vm).code()).isEqualTo(Hold.BEHIND);
         rig.describe(vm, requireNonNull(vm.machine()));
-        assertThat(rig.run(1)).hasExactlyElementsOfTypes(RecoveryCommand.StartVm.class);
+        assertThat(rig.run(1)).singleElement().matches(PlannerRig::isOrder);
     }
 
     @ParameterizedTest

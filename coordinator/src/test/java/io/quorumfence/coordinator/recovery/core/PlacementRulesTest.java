@@ -69,7 +69,7 @@ class PlacementRulesTest {
         rig.grant(rig.vm(H1, 1, together("a")), H2);
         rig.set(H1, CellFacts.Health.GONE);
         assertThat(rig.run(1))
-                .containsExactly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1, 0, null)));
+                .containsExactly(PlannerRig.order(H3, first, 1));
     }
 
     @Test
@@ -78,7 +78,11 @@ class PlacementRulesTest {
         rig.grant(rig.vm(H1, 1_000, together("a")), H2);
         rig.grant(rig.vm(H1, 1_000, together("a")), H2);
         rig.set(H1, CellFacts.Health.GONE);
-        assertThat(rig.run(1)).hasSize(2).hasOnlyElementsOfType(RecoveryCommand.StartVm.class);
+        assertThat(rig.run(1))
+                .singleElement()
+                .matches(command -> command instanceof RecoveryCommand.Tell<?> tell
+                        && tell.order() instanceof RecoveryCalls.StartList list
+                        && list.starts().size() == 2);
     }
 
     @Test
@@ -90,7 +94,7 @@ class PlacementRulesTest {
         assertThat(rig.run(2)).isEmpty();
         rig.grant(vm, H2);
         rig.permits.remove(0);
-        assertThat(rig.run(1)).hasExactlyElementsOfTypes(RecoveryCommand.StartVm.class);
+        assertThat(rig.run(1)).singleElement().matches(PlannerRig::isOrder);
     }
 
     @Test

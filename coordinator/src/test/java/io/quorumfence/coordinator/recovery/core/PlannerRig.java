@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.recovery.core;
 
 import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.cell.core.Awaited;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.cell.core.StartQuestion;
 import io.quorumfence.coordinator.gate.core.Verdict;
 import io.quorumfence.coordinator.recovery.core.maintenance.RequestedMove;
@@ -9,12 +10,14 @@ import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
 import io.quorumfence.coordinator.recovery.core.plan.CellFacts.Health;
 import io.quorumfence.coordinator.recovery.core.plan.RecoveryCommand;
 import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.HostUsage;
+import io.quorumfence.model.recovery.IntentBook;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -56,6 +59,17 @@ final class PlannerRig {
     /** What these hosts send in place of the catalog. */
     final Map<HostId, Catalog.Changes> feeds = new HashMap<>();
 
+    /** The VMs that these hosts have taken from their lists of starts. */
+    final Map<HostId, List<VmId>> starting = new HashMap<>();
+
+    List<String> capabilities = Capability.announced();
+
+    /** The answer to each bid; null for none. */
+    Boolean leads = true;
+
+    int bids;
+
+    private boolean hasLed;
     private long nowNs;
 
     PlannerRig(RecoverySettings.Mode mode) {
@@ -63,7 +77,7 @@ final class PlannerRig {
     }
 
     PlannerRig(RecoverySettings settings) {
-        planner = new Planner(new CellId("c"), settings, "p", false);
+        planner = new Planner(new CellId("c"), settings, "p", GatePolicy.standard());
         for (HostId host : List.of(H1, H2, H3)) {
             set(host, Health.FIT);
             survey(host, List.of());
@@ -195,11 +209,42 @@ final class PlannerRig {
             Catalog.Changes all = catalog.since(0);
             capacities.forEach((host, capacity) -> {
                 var feed = new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, feeds.getOrDefault(host, all));
-                planner.reported(host, new RecoveryCalls.Report(feed, capacity, null, null, null, null), nowNs);
+                planner.reported(host, report(host, feed, capacity), nowNs);
             });
-            commands.addAll(planner.step(Optional.of(facts()), id -> Optional.of(verdict), nowNs));
+            List<RecoveryCommand> stepped = new ArrayList<>(step());
+            if (stepped.removeIf(RecoveryCommand.BidForLead.class::isInstance) && leads != null) {
+                bids++;
+                planner.bidAnswered(leads, nowNs);
+                stepped.addAll(hasLed || !leads ? List.of() : step());
+                hasLed = leads;
+            } else {
+                hasLed = false;
+            }
+            commands.addAll(stepped);
         }
         return commands;
+    }
+
+    private List<RecoveryCommand> step() {
+        return planner.step(Optional.of(facts()), id -> Optional.of(verdict), nowNs);
+    }
+
+    private RecoveryCalls.Report report(HostId host, RecoveryCalls.Feed feed, Capacity capacity) {
+        var shared = new IntentBook.Shared(List.of(), starting.getOrDefault(host, List.of()));
+        return new RecoveryCalls.Report(feed, capacity, capabilities, null, shared, null);
+    }
+
+    /** The list in which the host gets the first run of this VM. */
+    static RecoveryCommand order(HostId host, VmEntry vm, long permit) {
+        var start = new RecoveryCalls.Start(vm.vm(), 1, permit, 0, null);
+        return new RecoveryCommand.Tell<>(
+                host, RecoveryCalls.STARTS, new RecoveryCalls.StartList(List.of(start), List.of(), 10));
+    }
+
+    static boolean isOrder(RecoveryCommand command) {
+        return command instanceof RecoveryCommand.Tell<?> tell
+                && tell.order() instanceof RecoveryCalls.StartList list
+                && !list.starts().isEmpty();
     }
 
     List<StartQuestion> asks(int seconds) {

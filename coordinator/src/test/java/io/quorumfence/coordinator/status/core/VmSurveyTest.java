@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.cell.core.CellState;
 import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.gate.core.GateBench;
 import io.quorumfence.coordinator.gate.core.Policies;
 import io.quorumfence.coordinator.protocol.Failover;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** What the status says of disks that no other host has tried. */
 class VmSurveyTest {
     private final Planner planner =
-            new Planner(GateBench.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", false);
+            new Planner(GateBench.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", GatePolicy.standard());
 
     private void run(String name, String disk) {
         HostId host = new HostId("h1");

@@ -290,9 +290,10 @@ public final class RecoveryCore {
         }
     }
 
-    /** The VMs that this agent is starting or defining. */
+    /** The VMs that this agent is starting, is about to start, or is defining. */
     public List<VmId> starting() {
-        return Stream.concat(jobs.starting.stream(), jobs.receiving.stream())
+        return Stream.of(jobs.starting, jobs.queued, jobs.receiving)
+                .flatMap(Set::stream)
                 .sorted()
                 .toList();
     }

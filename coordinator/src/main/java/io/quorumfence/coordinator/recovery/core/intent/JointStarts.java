@@ -62,7 +62,7 @@ final class JointStarts {
                 .toList();
         return unplaced.stream()
                 .anyMatch(other ->
-                        after.contains(other.vm()) || pass.byImportance().compare(other, entry) < 0);
+                        after.contains(other.vm()) || pass.catalog.byImportance().compare(other, entry) < 0);
     }
 
     /** How long the start may have to wait for other VMs. Its deadline is longer by that. */

@@ -37,6 +37,10 @@ final class Attempt {
     String code = "";
     String detail = "";
 
+    /** The gate has refused a request for this run. The coordinator then goes on alone, and leaves the lead. */
+    boolean wasRefused;
+
+    private long leftToLeaderNs = Long.MAX_VALUE;
     private long ownHostSinceNs = Long.MAX_VALUE;
     private long crashSeenNs = Long.MAX_VALUE;
     private int refusedInARow;
@@ -63,6 +67,7 @@ final class Attempt {
             request = null;
             refusedInARow = 0;
         } else if (!isPending) {
+            wasRefused = true;
             askNs = nowNs + (SECOND_NS << Math.min(refusedInARow++, 5)) / 2;
             if (code.equals(Reason.DESTINATION_UNFIT.code())) {
                 refusedBy(request.question().destination());
@@ -102,6 +107,18 @@ final class Attempt {
     boolean waitsForOwnHost(long nowNs) {
         ownHostSinceNs = Math.min(ownHostSinceNs, nowNs);
         return nowNs - ownHostSinceNs < OWN_HOST_NS;
+    }
+
+    /** Since when the VM, which is down, has waited for nothing but the leading coordinator. */
+    long leftToLeaderSince(long nowNs) {
+        leftToLeaderNs = Math.min(leftToLeaderNs, nowNs);
+        return leftToLeaderNs;
+    }
+
+    /** Some coordinator has got a permit. */
+    void permitted() {
+        leftToLeaderNs = Long.MAX_VALUE;
+        wasRefused = false;
     }
 
     void refusedBy(HostId host) {

@@ -12,6 +12,7 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.wire.api.RecordMessage.PermitView;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,27 +20,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Turns granted permits into start orders, whichever coordinator asked for them, and ends those that stay unused. */
+/**
+ * Turns granted permits into one list of starts for each destination, whichever coordinator asked for them, and ends
+ * those that stay unused.
+ */
 final class Launches {
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(8);
 
+    /** A start that waits in a list is recalled when this coordinator has not wanted it for so long. */
+    private static final long RECALL_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** What one destination shall hear in this pass. */
+    private record Orders(List<RecoveryCalls.Start> starts, List<Long> recalled) {
+        Orders() {
+            this(new ArrayList<>(), new ArrayList<>());
+        }
+    }
+
     private final String ownPrefix;
+    private final int atOnce;
     private final Map<Long, Long> usedNs = new HashMap<>();
     private final Map<Long, Long> repeatNs = new HashMap<>();
 
     /** The permit that each VM has left unused for its keep-together group. */
     private final Map<VmId, Long> passedOver = new HashMap<>();
 
-    Launches(String ownPrefix) {
+    Launches(String ownPrefix, int atOnce) {
         this.ownPrefix = ownPrefix;
+        this.atOnce = atOnce;
     }
 
-    void accepted(long permit, long nowNs) {
-        usedNs.replace(permit, nowNs);
+    static boolean takesLists(Pass pass, HostId host) {
+        return pass.reports.containsKey(host) && pass.reports.get(host).takesLists;
     }
 
     /**
@@ -51,12 +68,13 @@ final class Launches {
     Map<VmId, VmStatus> step(Pass pass, List<PermitView> permits, Consumer<PermitView> dropped) {
         Map<VmId, VmStatus> starting = new LinkedHashMap<>();
         Set<Long> granted = new HashSet<>();
+        Map<HostId, Orders> orders = new TreeMap<>();
         for (PermitView permit : permits) {
             Optional<VmEntry> expected = pass.toStart(permit.vm()).filter(pass.facts::isDown);
             Optional<VmEntry> down = expected.filter(entry -> pass.decision(entry.vm()) instanceof Decision.Start);
             if (awaitsOrder(permit, down)) {
                 granted.add(permit.id());
-                launch(pass, permit, down, dropped);
+                launch(pass, permit, down, orders.computeIfAbsent(permit.destination(), any -> new Orders()), dropped);
             }
             // A VM looks held while only its new host's heartbeat shows the start. It has taken its memory by then.
             expected.ifPresent(entry -> pass.placer.cell.reserve(entry, VmFailure.Kind.START, permit.destination()));
@@ -69,6 +87,7 @@ final class Launches {
                                     permit.destination() + " has permit " + permit.id() + " to start it")
                             .to(permit.destination())));
         }
+        orders.forEach((destination, all) -> send(pass, destination, all));
         passedOver
                 .keySet()
                 .removeIf(vm -> pass.toStart(vm).filter(pass.facts::isDown).isEmpty());
@@ -86,34 +105,63 @@ final class Launches {
                                 .isPresent();
     }
 
-    private void launch(Pass pass, PermitView permit, Optional<VmEntry> down, Consumer<PermitView> dropped) {
-        long sinceNs = usedNs.computeIfAbsent(permit.id(), id -> pass.nowNs);
-        if (pass.nowNs < repeatNs.getOrDefault(permit.id(), Long.MIN_VALUE)) {
-            return;
-        }
+    private void launch(
+            Pass pass, PermitView permit, Optional<VmEntry> down, Orders orders, Consumer<PermitView> dropped) {
         HostId destination = permit.destination();
+        boolean isTaken = pass.reports.containsKey(destination)
+                && pass.reports.get(destination).starting.contains(permit.vm());
+        Optional<VmEntry> wanted = down.filter(entry -> mayStart(pass, entry, permit));
+        if (isTaken && wanted.isPresent()) {
+            usedNs.put(permit.id(), pass.nowNs);
+        }
+        long unusedNs = pass.nowNs - usedNs.computeIfAbsent(permit.id(), id -> pass.nowNs);
         // Another coordinator may reach a destination that this one does not.
         boolean canJudge = permit.requestId().startsWith(ownPrefix) || pass.reports.containsKey(destination);
         // A slow destination may have taken the order without saying so, and its start would fail for the permit.
         boolean mayBeUsed =
                 pass.placer.isLate(destination) && pass.facts.host(destination).answers();
-        if (canJudge && !mayBeUsed && pass.nowNs - sinceNs > UNUSED_NS) {
-            // Only its destination can end a redeemed permit, and does so by itself.
-            pass.facts.having(CellFacts.Health.FIT).stream()
-                    .filter(any -> permit.stage() == PermitStage.GRANTED)
-                    .filter(agent -> !pass.facts.host(agent).lacksStorage())
-                    .findFirst()
-                    .ifPresent(agent -> pass.commands.add(new RecoveryCommand.DropPermit(agent, permit.id())));
+        boolean isUnused = canJudge && !mayBeUsed && unusedNs > UNUSED_NS;
+        boolean isRecalled = isTaken && !pass.placer.isLate(destination) && unusedNs > RECALL_NS;
+        boolean isOrdered = wanted.isPresent() && !isUnused && !isTaken;
+        if (pass.nowNs < repeatNs.getOrDefault(permit.id(), Long.MIN_VALUE) || !(isUnused || isRecalled || isOrdered)) {
+            return;
+        }
+        repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
+        if (isOrdered) {
+            orders.starts.add(start(pass, wanted.get(), permit));
+        }
+        if (isRecalled) {
+            orders.recalled.add(permit.id());
+        }
+        if (isUnused) {
+            drop(pass, permit);
             dropped.accept(permit);
-            repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
-        } else if (down.isPresent() && mayStart(pass, down.get(), permit)) {
-            long edit = neededEdit(pass, down.get());
-            InventoryCalls.Source source = Optional.ofNullable(pass.requested.get(permit.vm()))
-                    .flatMap(Decision.Start::source)
-                    .orElse(null);
-            pass.commands.add(new RecoveryCommand.StartVm(
-                    destination, new RecoveryCalls.Start(permit.vm(), down.get().run(), permit.id(), edit, source)));
-            repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
+        }
+    }
+
+    private static RecoveryCalls.Start start(Pass pass, VmEntry entry, PermitView permit) {
+        InventoryCalls.Source source = Optional.ofNullable(pass.requested.get(entry.vm()))
+                .flatMap(Decision.Start::source)
+                .orElse(null);
+        return new RecoveryCalls.Start(entry.vm(), entry.run(), permit.id(), neededEdit(pass, entry), source);
+    }
+
+    /** Only its destination can end a redeemed permit, and does so by itself. */
+    private static void drop(Pass pass, PermitView permit) {
+        pass.facts.having(CellFacts.Health.FIT).stream()
+                .filter(any -> permit.stage() == PermitStage.GRANTED)
+                .filter(agent -> !pass.facts.host(agent).lacksStorage())
+                .findFirst()
+                .ifPresent(agent -> pass.commands.add(new RecoveryCommand.DropPermit(agent, permit.id())));
+    }
+
+    private void send(Pass pass, HostId destination, Orders orders) {
+        if (takesLists(pass, destination)) {
+            RecoveryCalls.StartList.of(orders.starts, orders.recalled, atOnce)
+                    .forEach(list -> pass.commands.add(new RecoveryCommand.Tell<>(destination, RecoveryCalls.STARTS, list)));
+        } else {
+            orders.starts.forEach(
+                    start -> pass.commands.add(new RecoveryCommand.Tell<>(destination, RecoveryCalls.START, start)));
         }
     }
 

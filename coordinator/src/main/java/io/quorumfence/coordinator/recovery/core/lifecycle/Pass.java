@@ -109,7 +109,7 @@ public final class Pass {
     }
 
     List<VmEntry> inOrder(Stream<VmEntry> vms) {
-        List<VmEntry> ranked = vms.sorted(byImportance()
+        List<VmEntry> ranked = vms.sorted(catalog.byImportance()
                         .thenComparingLong(entry -> -entry.profile().memoryMiB()))
                 .toList();
         if (catalog.dependencies().awaited().isEmpty()) {
@@ -132,13 +132,7 @@ public final class Pass {
 
     /** Protected VMs first, then by priority, then the one that has less to migrate. */
     public Comparator<VmEntry> smallestFirst() {
-        return byImportance().thenComparingLong(times::sizeBytes);
-    }
-
-    /** Protected VMs first, then by priority. */
-    public Comparator<VmEntry> byImportance() {
-        return Comparator.<VmEntry, Boolean>comparing(entry -> entry.profile().bestEffort())
-                .thenComparingInt(entry -> -catalog.policy(entry).priorityOrDefault());
+        return catalog.byImportance().thenComparingLong(times::sizeBytes);
     }
 
     /** The VMs that their owners have not stopped, and then the stopped ones that an operator wants started. */
@@ -287,11 +281,9 @@ public final class Pass {
                     entry, Phase.LEFT_ALONE, RecoveryRefusal.RESTART_OFF.code(), "its policy turns restarts off"));
         }
         Optional<Machine.Hold> hold = isStoppedAndRequested(entry) ? Optional.empty() : holds.of(entry);
-        // The beats of a host that has just started the VM may be quicker than its report.
         Optional<HostId> sender = hold.filter(any -> any.code().equals(Machine.Hold.BEHIND))
                 .flatMap(any -> catalog.isBehind(entry.vm()))
-                .filter(placer.recent.busy()::contains)
-                .filter(host -> facts.host(host).health() == CellFacts.Health.FIT);
+                .filter(host -> maySendNews(host, entry.vm()));
         if (sender.isPresent()) {
             return Optional.of(VmStatuses.awaiting(entry, sender.get()));
         }
@@ -313,6 +305,14 @@ public final class Pass {
                     "it crashed " + Phrases.count(entry.crashes(), "time") + " in a row"));
         }
         return hostsGivenUp(entry) >= HOSTS_TRIED ? Optional.of(unplaced(entry)) : Optional.empty();
+    }
+
+    /** The heartbeats of a living host may be quicker than its report. A restored host has lost the change. */
+    private boolean maySendNews(HostId host, VmId vm) {
+        boolean lives = facts.host(host).health() == CellFacts.Health.FIT || placer.isLate(host);
+        boolean isOverdue = placer.recent.longBehind().contains(vm)
+                || catalog.latestChange(vm).filter(confirmations::isLost).isPresent();
+        return lives && (!isOverdue || placer.recent.busy().contains(host));
     }
 
     public VmStatus unplaced(VmEntry entry) {

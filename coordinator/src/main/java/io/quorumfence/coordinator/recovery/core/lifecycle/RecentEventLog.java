@@ -36,6 +36,7 @@ public final class RecentEventLog {
     /** Since when each host has been slow without completing a start. */
     private final Map<HostId, Long> slowNs = new HashMap<>();
 
+    private final Map<VmId, Long> behindNs = new HashMap<>();
     private final Set<HostId> prompt = new HashSet<>();
     private final Map<VmId, Arrival> arrivals = new HashMap<>();
 
@@ -84,7 +85,19 @@ public final class RecentEventLog {
                 growing,
                 Set.copyOf(arrivals.keySet()),
                 busy,
-                hanging);
+                hanging,
+                longBehind(pass));
+    }
+
+    private Set<VmId> longBehind(Pass pass) {
+        Set<VmId> behind = pass.statuses().stream()
+                .filter(vm -> vm.phase() == VmStatus.Phase.WAITING || vm.phase() == VmStatus.Phase.HELD)
+                .map(VmStatus::vm)
+                .filter(vm -> pass.catalog.isBehind(vm).isPresent())
+                .collect(Collectors.toSet());
+        behindNs.keySet().retainAll(behind);
+        behind.removeIf(vm -> pass.nowNs - behindNs.computeIfAbsent(vm, any -> pass.nowNs) <= HANGING_NS);
+        return behind;
     }
 
     private Set<HostId> hanging(Pass pass) {

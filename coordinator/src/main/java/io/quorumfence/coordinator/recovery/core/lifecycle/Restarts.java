@@ -1,5 +1,7 @@
 package io.quorumfence.coordinator.recovery.core.lifecycle;
 
+import io.quorumfence.coordinator.cell.core.Awaited;
+import io.quorumfence.coordinator.cell.core.GatePolicy;
 import io.quorumfence.coordinator.cell.core.StartQuestion;
 import io.quorumfence.coordinator.gate.core.Verdict;
 import io.quorumfence.coordinator.recovery.core.placement.Demand;
@@ -32,13 +34,14 @@ import java.util.function.Predicate;
 
 /**
  * Asks the gate for each VM that is down. It already asks while the VM's host is only suspected, so that the permit
- * follows the proof at once; a VM is started only when it is down.
+ * follows the proof at once; a VM is started only when it is down. Of several coordinators, the {@link Lead} asks.
  */
 public final class Restarts {
     private final CellId cell;
     private final String prefix;
     private final boolean namesSiblings;
     private final Launches launches;
+    private final Lead lead;
     private final StartPace pace = new StartPace();
     private final EditPause edits = new EditPause();
     private final StartOrder order = new StartOrder();
@@ -49,11 +52,12 @@ public final class Restarts {
     /** The one VM for which the gate is asked before the proof while a storage is slow. */
     private Optional<VmId> early = Optional.empty();
 
-    public Restarts(CellId cell, String process, boolean namesSiblings) {
+    public Restarts(CellId cell, String process, GatePolicy gate) {
         this.cell = cell;
-        this.namesSiblings = namesSiblings;
+        namesSiblings = gate.siblingsRequired().contains(cell);
         prefix = RecoveryCalls.REQUEST_PREFIX + process + ":";
-        launches = new Launches(prefix);
+        launches = new Launches(prefix, gate.throttle().perDestination());
+        lead = new Lead(process);
     }
 
     /** The VMs that have stopped waiting for another. */
@@ -61,8 +65,8 @@ public final class Restarts {
         return order.timedOut();
     }
 
-    public void accepted(long permit, long nowNs) {
-        launches.accepted(permit, nowNs);
+    public void bidAnswered(boolean isAccepted, long nowNs) {
+        lead.answered(isAccepted, nowNs);
     }
 
     /** Empty unless the VM is down or may be, and recovery or an operator wants it to run. */
@@ -85,6 +89,47 @@ public final class Restarts {
                 openPermits(pass),
                 permit -> Optional.ofNullable(attempts.get(permit.vm()))
                         .ifPresent(attempt -> attempt.refusedBy(permit.destination())));
+        List<VmEntry> due = due(pass);
+        Map<VmId, Attempt> before = new TreeMap<>(attempts);
+        attempts.clear();
+        List<Demand> demands = new ArrayList<>();
+        for (VmEntry entry : due) {
+
+            Attempt known = before.get(entry.vm());
+            Attempt attempt = known != null && known.run == entry.run() ? known : new Attempt(entry.run());
+            before.remove(entry.vm(), attempt);
+            attempts.put(entry.vm(), attempt);
+            attempt.noteFailures(entry, pass.nowNs);
+            Demand demand =
+                    ((Decision.Start) pass.decision(entry.vm())).demand().refusedBy(attempt.refusals);
+            VmStatus permitted = statuses.get(entry.vm());
+            if (permitted != null) {
+                attempt.permitted();
+            }
+            if (permitted == null) {
+                demand(pass, demand, attempt, wait -> statuses.put(wait.vm(), wait))
+                        .ifPresent(demands::add);
+            } else if (!pass.placer.available().contains(permitted.destination())) {
+                // Its permit names a host that takes no VMs, such as the drained host on which it has just ended.
+                demands.add(demand);
+            }
+        }
+        // An operator's start bids while the hosts still look at the VM.
+        lead.step(
+                pass,
+                attempts.isEmpty()
+                        ? !pass.toBeStarted.isEmpty()
+                        : attempts.values().stream().anyMatch(attempt -> !attempt.wasRefused));
+        // A VM that must wait is placed only so that no other VM takes its room.
+        Map<VmId, HostId> destinations = pass.placer.place(demands);
+        demands.forEach(demand -> statuses.computeIfAbsent(
+                demand.vm(), vm -> request(pass, demand.entry(), Optional.ofNullable(destinations.get(vm)))));
+        before.values().forEach(attempt -> attempt.cancel(pass));
+        return statuses;
+    }
+
+    /** The VMs to start, the most important first. */
+    private List<VmEntry> due(Pass pass) {
         List<VmEntry> due = new ArrayList<>(pass.inOrder(pass.facts::isDown));
         due.addAll(pass.inOrder(entry -> pass.facts.mayBeDown(entry) && !pass.facts.isDown(entry)));
         due.removeIf(entry -> pass.toStart(entry.vm()).isEmpty());
@@ -99,33 +144,7 @@ public final class Restarts {
                         .filter(entry ->
                                 !pass.catalog.dependencies().of(entry.vm()).isEmpty())
                         .toList());
-        Map<VmId, Attempt> before = new TreeMap<>(attempts);
-        attempts.clear();
-        List<Demand> demands = new ArrayList<>();
-        for (VmEntry entry : due) {
-
-            Attempt known = before.get(entry.vm());
-            Attempt attempt = known != null && known.run == entry.run() ? known : new Attempt(entry.run());
-            before.remove(entry.vm(), attempt);
-            attempts.put(entry.vm(), attempt);
-            attempt.noteFailures(entry, pass.nowNs);
-            Demand demand =
-                    ((Decision.Start) pass.decision(entry.vm())).demand().refusedBy(attempt.refusals);
-            VmStatus permitted = statuses.get(entry.vm());
-            if (permitted == null) {
-                demand(pass, demand, attempt, wait -> statuses.put(wait.vm(), wait))
-                        .ifPresent(demands::add);
-            } else if (!pass.placer.available().contains(permitted.destination())) {
-                // Its permit names a host that takes no VMs, such as the drained host on which it has just ended.
-                demands.add(demand);
-            }
-        }
-        // A VM that must wait is placed only so that no other VM takes its room.
-        Map<VmId, HostId> destinations = pass.placer.place(demands);
-        demands.forEach(demand -> statuses.computeIfAbsent(
-                demand.vm(), vm -> request(pass, demand.entry(), Optional.ofNullable(destinations.get(vm)))));
-        before.values().forEach(attempt -> attempt.cancel(pass));
-        return statuses;
+        return due;
     }
 
     private void followGate(Pass pass, Function<String, Optional<Verdict>> verdicts) {
@@ -228,6 +247,9 @@ public final class Restarts {
                 return VmStatuses.ofStart(entry, Phase.WAITING, StartRefusal.THROTTLED.code(), rival.get())
                         .to(destination);
             }
+            if (!attempt.wasRefused && !lead.allows(attempt, pass.facts.isDown(entry), pass.nowNs)) {
+                return leftToLeader(pass, entry).to(destination);
+            }
             if (!hasTurn(pass, entry)) {
                 return VmStatuses.ofStart(
                                 entry,
@@ -240,6 +262,13 @@ public final class Restarts {
         }
         return VmStatuses.ofStart(entry, Phase.WAITING, attempt.code, attempt.detail)
                 .to(destination);
+    }
+
+    private static VmStatus leftToLeader(Pass pass, VmEntry entry) {
+        return pass.facts.isDown(entry)
+                ? VmStatuses.ofStart(entry, Phase.WAITING, Awaited.PERMIT.code(), "the leading coordinator asks for its permit")
+                : VmStatuses.ofStart(
+                        entry, Phase.WAITING, Awaited.PROOF.code(), entry.at().host() + " is suspected, and not fenced yet");
     }
 
     /** Requests that wait for a proof would all be granted at once, so on slow storage only one does. */
@@ -290,7 +319,8 @@ public final class Restarts {
                 destination,
                 namesSiblings ? pass.facts.having(Health.FIT) : List.of(),
                 cell,
-                pass.catalog.policy(entry).priorityOrDefault());
+                pass.catalog.policy(entry).priorityOrDefault(),
+                Launches.takesLists(pass, destination));
         if (attempt.request == null || !attempt.request.question().equals(question)) {
             attempt.request = new RecoveryCommand.AskGate(prefix + ++requests + RecoveryCalls.DIRECT_SUFFIX, question);
         }

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.recovery.core.placement;
 
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
@@ -41,6 +42,12 @@ public final class HostFindings {
 
     final HostVitals vitals;
     public final Map<VmId, StopCalls.Asked> stopping = new HashMap<>();
+    /** False for an agent of version 0.6. */
+    public final boolean takesLists;
+
+    /** The VMs that the host is starting, or has in its list of starts. */
+    public final Set<VmId> starting;
+
     private final HostId host;
     private final RecoveryCalls.Cursor cursor;
     private final long heardNs;
@@ -64,6 +71,8 @@ public final class HostFindings {
         this.heardNs = heardNs;
         cursor = report.feed().next();
         capacity = report.capacity();
+        takesLists = report.capabilities() != null && report.capabilities().contains(Capability.START_LISTS.name());
+        starting = report.intents() == null ? Set.of() : Set.copyOf(report.intents().starting());
         Optional.ofNullable(report.stops())
                 .ifPresent(stops -> stops.guests().forEach(guest -> stopping.put(guest.vm(), guest)));
         vitals = new HostVitals(capacity.survey().vitals());

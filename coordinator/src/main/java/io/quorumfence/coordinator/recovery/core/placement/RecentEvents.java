@@ -14,6 +14,7 @@ import java.util.Set;
  * @param moved the VMs that started or migrated too recently for the hosts' CPU load to show it
  * @param busy the hosts that are starting VMs, which explains it if they are slow. None of them is hanging
  * @param hanging the hosts that have been slow for too long without completing a start
+ * @param longBehind the VMs of which a heartbeat has named a change that has not arrived for too long
  */
 public record RecentEvents(
         Set<HostId> failed,
@@ -21,7 +22,8 @@ public record RecentEvents(
         Map<VmId, HostId> growing,
         Set<VmId> moved,
         Set<HostId> busy,
-        Set<HostId> hanging) {
+        Set<HostId> hanging,
+        Set<VmId> longBehind) {
     public static final RecentEvents NONE =
-            new RecentEvents(Set.of(), Map.of(), Map.of(), Set.of(), Set.of(), Set.of());
+            new RecentEvents(Set.of(), Map.of(), Map.of(), Set.of(), Set.of(), Set.of(), Set.of());
 }

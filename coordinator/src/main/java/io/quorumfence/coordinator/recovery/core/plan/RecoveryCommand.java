@@ -14,8 +14,8 @@ public sealed interface RecoveryCommand {
     /** Cancel a start request. */
     record CancelRequest(String id) implements RecoveryCommand {}
 
-    /** Send the order, and call {@link Planner#accepted} if the agent takes it. */
-    record StartVm(HostId agent, RecoveryCalls.Start order) implements RecoveryCommand {}
+    /** Send the bid, and tell the planner whether the agent has accepted it. */
+    record BidForLead(HostId agent, RecoveryCalls.Bid bid) implements RecoveryCommand {}
 
     /** End a permit unless it has been redeemed. */
     record DropPermit(HostId agent, long permit) implements RecoveryCommand {}

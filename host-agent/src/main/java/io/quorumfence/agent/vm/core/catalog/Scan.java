@@ -128,6 +128,15 @@ public record Scan(
                             .isPresent();
         }
 
+        /** False for a permit that is newer than this host's record. */
+        public boolean isRedeemedOrEnded(long permit) {
+            return record.filter(known -> permit < known.nextNumber()
+                            && known.permit(permit)
+                                    .filter(one -> one.stage() == PermitStage.GRANTED)
+                                    .isEmpty())
+                    .isPresent();
+        }
+
         /** The redeemed permits that the gate granted to recovery on the host. */
         public Map<Long, VmId> redeemed(HostId host) {
             Map<Long, VmId> permits = new TreeMap<>();

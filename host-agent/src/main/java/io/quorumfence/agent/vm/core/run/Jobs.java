@@ -14,6 +14,9 @@ import java.util.function.Predicate;
 /** The starts, stops, resets and migrations that this agent has under way. They run beside the scans. */
 public final class Jobs {
     public final Set<VmId> starting = new HashSet<>();
+    /** The VMs whose starts wait for their turn. The hook treats a start of these as anybody's. */
+    public final Set<VmId> queued = new HashSet<>();
+
     public final Set<VmId> resetting = new HashSet<>();
     public final Set<VmId> receiving = new HashSet<>();
     public final Map<VmId, Migrate> migrating = new TreeMap<>();

@@ -55,7 +55,7 @@ final class VmStarter {
     private static final long CHECK_S = 30;
 
     private static final long EARLY_CHECK_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final int JOBS_MAX = 64;
+    static final int JOBS_MAX = 64;
     private static final int REMEMBERED_MAX = 10_000;
     private static final int REDEEM_TRIES = 6;
     private static final long REDEEM_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -132,8 +132,7 @@ final class VmStarter {
         }
         Scan.Cell cell = agenda.cell();
         long permit = order.permit();
-        if (taken.contains(permit)
-                || (cell.redeemed(self).containsKey(permit) && !cell.unstarted().contains(permit))) {
+        if (isUsed(permit)) {
             return new Receipt(permitsInUse.contains(permit), "the permit has been used");
         }
         Wanted wanted = wanted(order).orElse(null);
@@ -149,6 +148,24 @@ final class VmStarter {
         new Job(order, wanted)
                 .connect(cell.record().flatMap(known -> known.permit(permit)).flatMap(Permit::claim));
         return Receipt.ACCEPTED;
+    }
+
+    /** The entry that the order would start now, if it were its turn. */
+    Optional<VmEntry> startable(Start order) {
+        return isUsed(order.permit()) || core.jobs.starting.contains(order.vm()) || whyWithdrawn(order).isPresent()
+                ? Optional.empty()
+                : wanted(order).map(Wanted::entry);
+    }
+
+    private boolean isUsed(long permit) {
+        Scan.Cell cell = agenda.cell();
+        return taken.contains(permit) || (!cell.unstarted().contains(permit) && cell.isRedeemedOrEnded(permit));
+    }
+
+    /** Ends a permit whose start has not begun. It counts as taken first, so that a late order starts nothing. */
+    void giveBack(long permit) {
+        take(permit);
+        agenda.issue(new HostCommand.EndPermit(permit, true));
     }
 
     /** One start. Its methods run in the order in which they stand, and each failure skips to {@link #end}. */
@@ -428,14 +445,15 @@ final class VmStarter {
         unorderedNs.keySet().retainAll(scan.cell().unstarted());
         scan.cell().redeemed(self).forEach((permit, vm) -> {
             if (isUnused(permit, vm, scan)) {
-                // The permit counts as taken first, so that an order which overtakes the report starts nothing.
-                take(permit);
-                agenda.issue(new HostCommand.EndPermit(permit, true));
+                giveBack(permit);
             }
         });
     }
 
     private boolean isUnused(long permit, VmId vm, Scan scan) {
+        if (core.jobs.queued.contains(vm)) {
+            return false;
+        }
         if (scan.cell().unstarted().contains(permit)) {
             long nowNs = scan.begunNs();
             return !taken.contains(permit) && nowNs - unorderedNs.computeIfAbsent(permit, id -> nowNs) > UNORDERED_NS;
