@@ -16,7 +16,7 @@ SURVIVORS = HOSTS[1:]
 AT_ONCE = 10
 # The most deleted VMs that an agent keeps.
 TOMBSTONES = 1100
-# All coordinators ask for each VM, and all but one are refused so.
+# If several coordinators ask for one VM, all but one are refused so.
 RACES = {"permit-exists", "vm-seen-elsewhere", "host-alive"}
 
 

@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
 final class PlacementLoad implements IntSupplier {
     private static final UUID BOOT = new UUID(0, 1);
 
-    private final Planner planner =
-            new Planner(new CellId("bench"), RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", GatePolicy.standard());
+    private final Planner planner = new Planner(
+            new CellId("bench"), RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", GatePolicy.standard());
     private final List<HostId> hosts;
     private final CellFacts facts;
     private int plans;

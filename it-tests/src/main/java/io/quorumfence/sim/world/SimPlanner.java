@@ -68,7 +68,8 @@ public final class SimPlanner {
                 base.migrationPlane(),
                 base.migrationUnsafe(),
                 recovery.moves);
-        planner = new Planner(cell.host(0).config.cell(), settings, process, gate.state().policy());
+        planner = new Planner(
+                cell.host(0).config.cell(), settings, process, gate.state().policy());
         cell.time.after(cell.upTo(TICK_NS), this::tick);
     }
 

@@ -63,7 +63,8 @@ public final class RecoveryCalls {
     }
 
     /** Cuts two lists into messages with at most so many of each. */
-    private static <A, B, M> List<M> parts(List<A> one, List<B> other, int size, BiFunction<List<A>, List<B>, M> message) {
+    private static <A, B, M> List<M> parts(
+            List<A> one, List<B> other, int size, BiFunction<List<A>, List<B>, M> message) {
         return IntStream.iterate(0, from -> from < Math.max(one.size(), other.size()), from -> from + size)
                 .mapToObj(from -> message.apply(
                         one.stream().skip(from).limit(size).toList(),

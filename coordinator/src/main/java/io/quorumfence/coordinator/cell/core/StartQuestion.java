@@ -43,6 +43,7 @@ public record StartQuestion(
 
     /** Whether the answer to this one answers the other: the rest only says when, and who is asked first. */
     public boolean isSameAs(StartQuestion other) {
-        return new StartQuestion(vm, lastHost, destination, other.siblings, cell, other.priority, other.isListed).equals(other);
+        return new StartQuestion(vm, lastHost, destination, other.siblings, cell, other.priority, other.isListed)
+                .equals(other);
     }
 }

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TwoWritersTest {
     private final GateBench bench = new GateBench();
     private final CellConditions conditions = new CellConditions();
-    private final Planner planner =
-            new Planner(new CellId("lab1"), RecoverySettings.standard(RecoverySettings.Mode.MANUAL), "p", GatePolicy.standard());
+    private final Planner planner = new Planner(
+            new CellId("lab1"), RecoverySettings.standard(RecoverySettings.Mode.MANUAL), "p", GatePolicy.standard());
     private Optional<Planner> recovery = Optional.empty();
 
     private CellStatus after(int seconds) {

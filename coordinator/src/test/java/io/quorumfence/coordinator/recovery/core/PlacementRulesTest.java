@@ -68,8 +68,7 @@ class PlacementRulesTest {
         rig.grant(first, H3);
         rig.grant(rig.vm(H1, 1, together("a")), H2);
         rig.set(H1, CellFacts.Health.GONE);
-        assertThat(rig.run(1))
-                .containsExactly(PlannerRig.order(H3, first, 1));
+        assertThat(rig.run(1)).containsExactly(PlannerRig.order(H3, first, 1));
     }
 
     @Test

@@ -113,7 +113,8 @@ class PlannerTest {
         rig.vm(H2, 3_000, VmPolicy.UNSET);
         VmEntry low = rig.vm(H1, 3_000, VmPolicy.UNSET);
         VmEntry high = rig.vm(H1, 3_000, new VmPolicy(null, 5, null, null, null));
-        assertThat(rig.asks(12)).containsExactly(new StartQuestion(high.vm(), H1, H3, List.of(), new CellId("c"), 5, true));
+        assertThat(rig.asks(12))
+                .containsExactly(new StartQuestion(high.vm(), H1, H3, List.of(), new CellId("c"), 5, true));
         assertThat(rig.status(low).detail()).contains("h2 and h3 have 1096 MiB of memory free, 3000 MiB are needed");
         assertThat(rig.alerts()).containsExactly("recovery-at-risk", "recovery-blocked");
     }
@@ -209,8 +210,7 @@ class PlannerTest {
         VmEntry first = rig.vm(H1, 1, APART);
         rig.grantDirect(first, H3);
         rig.grantDirect(rig.vm(H1, 1, APART), H3);
-        assertThat(rig.run(10))
-                .containsOnly(PlannerRig.order(H3, first, 1));
+        assertThat(rig.run(10)).containsOnly(PlannerRig.order(H3, first, 1));
     }
 
     @Test
@@ -229,8 +229,7 @@ class PlannerTest {
         VmEntry first = rig.vm(H1, 1, APART);
         rig.grant(first, H3);
         rig.grant(rig.vm(H1, 1, APART), H3);
-        assertThat(rig.run(1))
-                .containsExactly(PlannerRig.order(H3, first, 1));
+        assertThat(rig.run(1)).containsExactly(PlannerRig.order(H3, first, 1));
     }
 
     @Test

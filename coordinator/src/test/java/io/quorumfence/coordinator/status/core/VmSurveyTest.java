@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** What the status says of disks that no other host has tried. */
 class VmSurveyTest {
-    private final Planner planner =
-            new Planner(GateBench.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", GatePolicy.standard());
+    private final Planner planner = new Planner(
+            GateBench.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", GatePolicy.standard());
 
     private void run(String name, String disk) {
         HostId host = new HostId("h1");

@@ -61,8 +61,8 @@ final class JointStarts {
                 .map(VmEntry::vm)
                 .toList();
         return unplaced.stream()
-                .anyMatch(other ->
-                        after.contains(other.vm()) || pass.catalog.byImportance().compare(other, entry) < 0);
+                .anyMatch(other -> after.contains(other.vm())
+                        || pass.catalog.byImportance().compare(other, entry) < 0);
     }
 
     /** How long the start may have to wait for other VMs. Its deadline is longer by that. */

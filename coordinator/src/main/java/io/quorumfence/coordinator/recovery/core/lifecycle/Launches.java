@@ -158,7 +158,8 @@ final class Launches {
     private void send(Pass pass, HostId destination, Orders orders) {
         if (takesLists(pass, destination)) {
             RecoveryCalls.StartList.of(orders.starts, orders.recalled, atOnce)
-                    .forEach(list -> pass.commands.add(new RecoveryCommand.Tell<>(destination, RecoveryCalls.STARTS, list)));
+                    .forEach(list ->
+                            pass.commands.add(new RecoveryCommand.Tell<>(destination, RecoveryCalls.STARTS, list)));
         } else {
             orders.starts.forEach(
                     start -> pass.commands.add(new RecoveryCommand.Tell<>(destination, RecoveryCalls.START, start)));

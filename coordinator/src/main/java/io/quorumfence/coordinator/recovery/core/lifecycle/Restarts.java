@@ -266,9 +266,13 @@ public final class Restarts {
 
     private static VmStatus leftToLeader(Pass pass, VmEntry entry) {
         return pass.facts.isDown(entry)
-                ? VmStatuses.ofStart(entry, Phase.WAITING, Awaited.PERMIT.code(), "the leading coordinator asks for its permit")
+                ? VmStatuses.ofStart(
+                        entry, Phase.WAITING, Awaited.PERMIT.code(), "the leading coordinator asks for its permit")
                 : VmStatuses.ofStart(
-                        entry, Phase.WAITING, Awaited.PROOF.code(), entry.at().host() + " is suspected, and not fenced yet");
+                        entry,
+                        Phase.WAITING,
+                        Awaited.PROOF.code(),
+                        entry.at().host() + " is suspected, and not fenced yet");
     }
 
     /** Requests that wait for a proof would all be granted at once, so on slow storage only one does. */

@@ -72,7 +72,9 @@ public final class HostFindings {
         cursor = report.feed().next();
         capacity = report.capacity();
         takesLists = report.capabilities() != null && report.capabilities().contains(Capability.START_LISTS.name());
-        starting = report.intents() == null ? Set.of() : Set.copyOf(report.intents().starting());
+        starting = report.intents() == null
+                ? Set.of()
+                : Set.copyOf(report.intents().starting());
         Optional.ofNullable(report.stops())
                 .ifPresent(stops -> stops.guests().forEach(guest -> stopping.put(guest.vm(), guest)));
         vitals = new HostVitals(capacity.survey().vitals());

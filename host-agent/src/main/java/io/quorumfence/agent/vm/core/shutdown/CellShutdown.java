@@ -135,7 +135,9 @@ public final class CellShutdown {
         Predicate<VmEntry> runs = entry ->
                 tracker.runsHere(entry) || (entry.state() == VmEntry.State.RUNNING && !cell.isOver(entry.at()));
         stopGuests(now, runs, orders, nowNs);
-        if (!jobs.starting.isEmpty() || !jobs.queued.isEmpty() || catalog.entries().wanted().stream().anyMatch(runs)) {
+        if (!jobs.starting.isEmpty()
+                || !jobs.queued.isEmpty()
+                || catalog.entries().wanted().stream().anyMatch(runs)) {
             busyNs = nowNs;
         }
         powersOff |= nowNs - busyNs >= (cell.anyArmed() ? DISARM_NS : SETTLE_NS) || nowNs - now.deadlineNs >= LATEST_NS;

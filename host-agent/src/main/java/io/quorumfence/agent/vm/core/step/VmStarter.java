@@ -152,7 +152,9 @@ final class VmStarter {
 
     /** The entry that the order would start now, if it were its turn. */
     Optional<VmEntry> startable(Start order) {
-        return isUsed(order.permit()) || core.jobs.starting.contains(order.vm()) || whyWithdrawn(order).isPresent()
+        return isUsed(order.permit())
+                        || core.jobs.starting.contains(order.vm())
+                        || whyWithdrawn(order).isPresent()
                 ? Optional.empty()
                 : wanted(order).map(Wanted::entry);
     }
