@@ -93,7 +93,8 @@ permit:
 
 # How many VMs may be starting at once under this coordinator's permits, 0 to 10000; 0 means no limit. A start counts from
 # its permit until the destination lists the VM. Too high: a failover overloads the remaining hosts. Too low: the last VM
-# restarts late. A request that has queued for `wait` (10s to 720m) is refused.
+# restarts late. A request that has queued for `wait` (10s to 720m) is refused. Automatic recovery takes the permits
+# beyond `perDestination` at once, and the destination keeps to that limit.
 throttle:
   perDestination: 10
   perCell: 40

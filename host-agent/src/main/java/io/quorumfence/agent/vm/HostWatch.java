@@ -56,7 +56,7 @@ public final class HostWatch {
     public void serve(RecoveryRunner runner, Executor threads, RecoverySurvey survey) {
         runner.serve(HostCommand.ListVms.class, threads, this::list);
         runner.serve(HostCommand.Describe.class, threads, this::describe);
-        runner.run(HostCommand.Probe.class, threads, it -> survey.renew(it.scan(), it.vms(), Set.copyOf(examined)));
+        runner.run(HostCommand.Probe.class, threads, it -> survey.renew(it, Set.copyOf(examined)));
         runner.serve(HostCommand.TryDefinitions.class, threads, it -> tryDefinitions(it.definitions()));
         runner.serve(
                 HostCommand.Assess.class,

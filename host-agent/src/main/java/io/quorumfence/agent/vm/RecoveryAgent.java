@@ -164,6 +164,7 @@ public final class RecoveryAgent {
                     checks.run(hypervisor, check.parts(), check.leftovers(), check.known(), check.proof());
             return new HostCommand.Checked(found.sights(), found.overlay());
         });
+        runner.run(HostCommand.LookAhead.class, threads, it -> checks.lookAhead(it.parts()));
         runner.serve(HostCommand.LookAtImages.class, threads, it -> ImageLooks.of(it.question(), resources));
         runner.serve(HostCommand.Redeem.class, threads, it -> permits.redeem(it.permit(), it.vm()));
         runner.run(HostCommand.EndPermit.class, RecoveryRunner.AT_ONCE, it -> permits.end(it.permit(), it.isIdle()));

@@ -41,12 +41,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Keeps checking which disks, networks and devices of the cell's VMs this host has, and reports it for placement. */
 public final class RecoverySurvey {
     private static final long MEASURE_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long PROBE_PER_NEED_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** In a failover, each coordinator asks for a report after each start, and each start looks at some resource. */
+    private static final long ASSESS_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** The last answer about a pool stands for this long, because a failover keeps libvirt busy. */
     private static final long POOL_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -91,7 +95,21 @@ public final class RecoverySurvey {
     }
 
     /** What was wrong with these VMs' parts at that version of the host's resources. */
-    private record Flaws(List<VmEntry> vms, long version, List<RecoveryCalls.Finding> findings, List<String> missing) {}
+    private record Flaws(
+            List<VmEntry> vms, long version, long atNs, List<RecoveryCalls.Finding> findings, List<String> missing) {
+        /** A start changes a VM's entry, but seldom its needs. What a replica must show depends on the VM's host. */
+        boolean covers(List<VmEntry> now) {
+            return now.size() == vms.size()
+                    && IntStream.range(0, vms.size()).allMatch(i -> haveSameNeeds(vms.get(i), now.get(i)));
+        }
+
+        private static boolean haveSameNeeds(VmEntry one, VmEntry other) {
+            return one.equals(other)
+                    || (one.profile().needs().equals(other.profile().needs())
+                            && RecoveryCore.replicated(one).findAny().isEmpty()
+                            && one.parts().toList().equals(other.parts().toList()));
+        }
+    }
 
     private final RecoveryAgent.Spec spec;
     private final Hypervisor hypervisor;
@@ -117,12 +135,13 @@ public final class RecoverySurvey {
     private Set<String> probed = Set.of();
     private volatile Demand demand = Demand.of(List.of(), Set.of());
     private long probedNs;
+    private volatile boolean isCrowded;
     private final UsageMeter meter = new UsageMeter(Path.of("/"));
     private volatile Optional<HostUsage> usage = Optional.empty();
     private long measuredNs = System.nanoTime() - MEASURE_NS;
 
     private volatile MigrationReport estimates = MigrationReport.EMPTY;
-    private Flaws flaws = new Flaws(List.of(), -1, List.of(), List.of());
+    private Flaws flaws = new Flaws(List.of(), -1, 0, List.of(), List.of());
 
     public RecoverySurvey(
             RecoveryAgent.Spec spec,
@@ -140,7 +159,9 @@ public final class RecoverySurvey {
     }
 
     /** Begins the probes that are due, and then fails if an earlier one has. The scan's thread calls it. */
-    void renew(Scan scan, List<VmEntry> vms, Set<String> examined) throws IOException {
+    void renew(HostCommand.Probe probe, Set<String> examined) throws IOException {
+        Scan scan = probe.scan();
+        List<VmEntry> vms = probe.vms();
         memory = MemoryReading.ofHost();
         if (!vms.equals(demand.vms) || !examined.equals(demand.examined)) {
             demand = Demand.of(vms, examined);
@@ -149,16 +170,11 @@ public final class RecoverySurvey {
         obstacles = Obstacles.find(vms, scan, demand.hasFixedPorts ? Listeners.read() : List.of(), spec.bootId());
         Set<String> needs = demand.needs;
         long nowNs = System.nanoTime();
-        if (nowNs - measuredNs >= MEASURE_NS) {
-            measuredNs = nowNs;
-            List<VmEntry> running = vms.stream()
-                    .filter(vm -> scan.active().containsKey(vm.vm()))
-                    .toList();
-            // The sizes first: the usage's serial stands for both.
-            migrations.ifPresent(access -> estimates = estimate(access, running));
-            usage = meter.measure(running, nowNs).map(it -> new HostUsage(it.cpus(), it.cpuPercent(), it.vms(), nowNs));
+        isCrowded = probe.isCrowded();
+        if (!isCrowded) {
+            measure(scan, vms, nowNs);
+            migrations.ifPresent(any -> checkMigrations(scan, nowNs));
         }
-        migrations.ifPresent(any -> checkMigrations(scan, nowNs));
         boolean isDue = nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS;
         demand.hidden.forEach((kind, hidden) -> {
             if ((isDue || !located.containsAll(hidden)) && locatingNs.putIfAbsent(kind, nowNs) == null) {
@@ -179,6 +195,18 @@ public final class RecoverySurvey {
         Optional<String> error = errors.values().stream().sorted().findFirst();
         if (error.isPresent()) {
             throw new IOException(error.get());
+        }
+    }
+
+    private void measure(Scan scan, List<VmEntry> vms, long nowNs) {
+        if (nowNs - measuredNs >= MEASURE_NS) {
+            measuredNs = nowNs;
+            List<VmEntry> running = vms.stream()
+                    .filter(vm -> scan.active().containsKey(vm.vm()))
+                    .toList();
+            // The sizes first: the usage's serial stands for both.
+            migrations.ifPresent(access -> estimates = estimate(access, running));
+            usage = meter.measure(running, nowNs).map(it -> new HostUsage(it.cpus(), it.cpuPercent(), it.vms(), nowNs));
         }
     }
 
@@ -262,10 +290,12 @@ public final class RecoverySurvey {
     /** Does not block. It examines the parts again only if they or this host's resources have changed. One thread. */
     HostCommand.Assessment assess(List<VmEntry> vms, boolean isShuttingDown) {
         long version = resources.version();
-        if (version != flaws.version || !vms.equals(flaws.vms)) {
+        long nowNs = System.nanoTime();
+        if ((version != flaws.version && (!isCrowded || nowNs - flaws.atNs >= ASSESS_NS)) || !flaws.covers(vms)) {
             flaws = new Flaws(
                     vms,
                     version,
+                    nowNs,
                     RecoveryCore.findings(vms, part -> resources.beforeStart(part, resources.view(part))),
                     vms.stream()
                             .flatMap(entry -> entry.profile().needs().stream())

@@ -37,7 +37,7 @@ final class DirectPermitMutants {
                                 "if (scan.cell().unstarted().contains(permit))",
                                 "if (permit < 0)")
                         .shownBy("direct-without-an-order"),
-                edit("direct-checks-late", RECOVERY, "VmStarter.java", "early.size() < JOBS_MAX", "early.size() < 0")
+                edit("direct-checks-late", RECOVERY, "VmStarter.java", "early.size() < EARLY_MAX", "early.size() < 0")
                         .shownBy("steps-by-time-at-1s"),
                 edit("direct-waits-for-ever", RECOVERY, "VmStarter.java", "> UNORDERED_NS", "< 0")
                         .shownBy("direct-without-an-order"),

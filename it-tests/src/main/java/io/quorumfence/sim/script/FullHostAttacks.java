@@ -64,6 +64,7 @@ final class FullHostAttacks {
         full.must(counts.size() <= 5, "the permits of two hosts came in the steps " + counts);
         cell.within(2 * START_MS, () -> running() > 0, "no VM runs");
         cell.run(START_MS / 2);
+        // The first ten of each host were checked early, so the second ten are still being checked.
         full.must(running() <= 2 * AT_ONCE, running() + " VMs started at once");
         mustAllRunOnce(6 * START_MS);
         mustHaveAskedOnce();
@@ -100,7 +101,7 @@ final class FullHostAttacks {
     private void slowStarts() {
         cell.recovery.checkDelayNs = 8 * START_MS * SimCell.MILLI;
         cell.loseFirstHost();
-        mustAllRunOnce(18 * START_MS);
+        mustAllRunOnce(26 * START_MS);
         mustHaveAskedOnce();
     }
 

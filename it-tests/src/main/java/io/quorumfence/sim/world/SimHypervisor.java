@@ -75,6 +75,7 @@ final class SimHypervisor {
     private void serveStarts() {
         process.answer(HostCommand.Connect.class, any -> 0L);
         process.run(HostCommand.Disconnect.class, any -> {});
+        process.run(HostCommand.LookAhead.class, any -> {});
         process.serve(
                 HostCommand.LookAtImages.class,
                 (it, end) -> process.after(CHECK_NS, () -> end.with(recovery.images.look(host, it.question()))));

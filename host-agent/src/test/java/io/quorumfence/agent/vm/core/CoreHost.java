@@ -53,6 +53,7 @@ public final class CoreHost {
     boolean hasSavedImage;
     Set<Long> unstarted = Set.of();
     public boolean isDisabled;
+    public Set<HostId> suspects = Set.of();
     public long nowNs;
 
     private final HostId self;
@@ -89,7 +90,7 @@ public final class CoreHost {
                 permits,
                 8);
         return new Scan.Cell(
-                Optional.of(record), Set.of(), hookEnforces, unstarted, Optional.empty(), false, isDisabled);
+                Optional.of(record), suspects, hookEnforces, unstarted, Optional.empty(), false, isDisabled);
     }
 
     public List<HostAction> scan() {

@@ -26,6 +26,9 @@ import java.util.function.Function;
 /** Plans the loss of each host after a change, a few hosts in each step, to name the VMs that would not come back. */
 public final class LossPlans {
     private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(2);
+    /** While VMs start, each plan is soon outdated, and the starts need the processors. */
+    private static final long STARTING_PERIOD_NS = TimeUnit.SECONDS.toNanos(15);
+
     private static final int HOSTS_PER_STEP = 4;
     /** Each plan reads the whole catalog, on an event loop. */
     private static final int ENTRIES_PER_STEP = 4_000;
@@ -92,9 +95,11 @@ public final class LossPlans {
         isBlurred = !now.placer.recent.busy().isEmpty() && living.stream().anyMatch(now.placer::isLate);
         if (now.nowNs >= nextPlansNs && !isBlurred) {
             nextPlansNs = now.nowNs + PAUSE_NS;
+            boolean isStarting = now.statuses().stream().anyMatch(vm -> vm.phase() == Phase.STARTING);
+            long oldNs = now.nowNs - (isStarting ? STARTING_PERIOD_NS : PERIOD_NS);
             int affordable = ENTRIES_PER_STEP / Math.max(1, now.catalog.wanted().size());
             living.stream()
-                    .filter(host -> !isSettled(host) && plannedNs(host) <= now.nowNs - PERIOD_NS)
+                    .filter(host -> !isSettled(host) && plannedNs(host) <= oldNs)
                     .sorted(Comparator.comparing(this::isConfirmed).thenComparingLong(this::plannedNs))
                     .limit(Math.max(1, Math.min(HOSTS_PER_STEP, affordable)))
                     .toList()

@@ -128,12 +128,9 @@ public record Scan(
                             .isPresent();
         }
 
-        /** False for a permit that is newer than this host's record. */
         public boolean isRedeemedOrEnded(long permit) {
-            return record.filter(known -> permit < known.nextNumber()
-                            && known.permit(permit)
-                                    .filter(one -> one.stage() == PermitStage.GRANTED)
-                                    .isEmpty())
+            return record.flatMap(known -> known.permit(permit))
+                    .filter(one -> one.stage() != PermitStage.GRANTED)
                     .isPresent();
         }
 

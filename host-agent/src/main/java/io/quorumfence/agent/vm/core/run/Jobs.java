@@ -13,6 +13,8 @@ import java.util.function.Predicate;
 
 /** The starts, stops, resets and migrations that this agent has under way. They run beside the scans. */
 public final class Jobs {
+    private static final int CROWD = 4;
+
     public final Set<VmId> starting = new HashSet<>();
     /** The VMs whose starts wait for their turn. The hook treats a start of these as anybody's. */
     public final Set<VmId> queued = new HashSet<>();
@@ -47,6 +49,11 @@ public final class Jobs {
         migrating.remove(vm);
         ignoringAbort.remove(vm);
         endedNs.put(vm, nowNs);
+    }
+
+    /** Whether the host starts so many VMs that its routine checks must leave them the processors and libvirt. */
+    public boolean isCrowded() {
+        return starting.size() + queued.size() >= CROWD;
     }
 
     public boolean isMigrating(VmId vm) {

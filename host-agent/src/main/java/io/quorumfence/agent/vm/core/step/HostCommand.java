@@ -123,7 +123,7 @@ public sealed interface HostCommand<R> {
     record LastRun(VmId vm, String name, List<Definition.SealedFile> firmware) {}
 
     /** Begins the probes that are due for these VMs' parts. */
-    record Probe(Scan scan, List<VmEntry> vms) implements HostCommand<Done> {}
+    record Probe(Scan scan, List<VmEntry> vms, boolean isCrowded) implements HostCommand<Done> {}
 
     /**
      * By definition, what is known so far.
@@ -185,6 +185,9 @@ public sealed interface HostCommand<R> {
      */
     record CheckStart(List<Part> parts, List<Machine.Leftover> leftovers, Set<String> known, Optional<FenceToken> proof)
             implements HostCommand<Checked> {}
+
+    /** Prepares the {@link CheckStart} of VMs whose host may soon be proven gone. It changes nothing. */
+    record LookAhead(List<Part> parts) implements HostCommand<Done> {}
 
     /** @param overlay an image that lies on one of the VM's disks and may be newer */
     record Checked(Map<String, Part.View> views, Optional<String> overlay) {}

@@ -111,7 +111,7 @@ public final class HostRecovery {
         mover = new VmMover(agenda, core, scans);
         feeds = new Feeds(process, agenda, core, core.peers);
         guests = new Guests(agenda, core);
-        writers = new WriterLooks(core.self, agenda, core.writers);
+        writers = new WriterLooks(core.self, agenda, core.writers, core.jobs::isCrowded);
         refusals = new Refusals(agenda, core);
         serveCoordinators();
         serveMembers();
@@ -290,6 +290,7 @@ public final class HostRecovery {
             learnNames();
             scans.prepare();
             refusals.begin();
+            new SuspectsImages(agenda, catalog).watch();
             feeds.follow(() -> {
                 mark.run();
                 scans.fetched();

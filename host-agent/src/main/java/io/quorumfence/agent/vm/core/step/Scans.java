@@ -144,7 +144,7 @@ final class Scans {
                             core.scanned(scan, agenda.nowNs).forEach(this::carryOut);
                             scanned.accept(scan);
                             written(scan);
-                            survey(new HostCommand.Probe(scan, core.surveyed()), next);
+                            survey(new HostCommand.Probe(scan, core.surveyed(), core.jobs.isCrowded()), next);
                         },
                         failed),
                 failed);
@@ -158,7 +158,7 @@ final class Scans {
         surveying.due(agenda.nowNs);
         agenda.attempt(probe, failure -> {
             failure.ifPresentOrElse(why -> surveying.failed(why.why(), agenda.nowNs), surveying::rest);
-            next.run();
+            agenda.await(() -> !core.jobs.isCrowded(), Agenda.SECOND, next);
         });
     }
 

@@ -56,6 +56,10 @@ final class VmStarter {
 
     private static final long EARLY_CHECK_NS = TimeUnit.SECONDS.toNanos(30);
     static final int JOBS_MAX = 64;
+
+    /** The other starts of a list wait for their turn, and a check must not be old by then. */
+    private static final int EARLY_MAX = 10;
+
     private static final int REMEMBERED_MAX = 10_000;
     private static final int REDEEM_TRIES = 6;
     private static final long REDEEM_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -114,7 +118,7 @@ final class VmStarter {
         if (RecoveryCalls.isDirect(asked.requestId())
                 && asked.destination().equals(self)
                 && asked.basis() instanceof PermitBasis.ProvenClaim proof
-                && early.size() < JOBS_MAX
+                && early.size() < EARLY_MAX
                 && !early.containsKey(vm)
                 && !core.jobs.starting.contains(vm)) {
             entries.vm(vm)

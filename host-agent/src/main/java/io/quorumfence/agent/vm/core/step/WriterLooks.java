@@ -16,11 +16,13 @@ final class WriterLooks {
     private static final long IDLE_NS = 2 * Agenda.SECOND;
 
     private static final long REST_NS = 20 * Agenda.MILLI;
+    private static final long CROWDED_REST_NS = 300 * Agenda.MILLI;
     private static final long AGAIN_NS = Agenda.SECOND;
 
     private final HostId self;
     private final Agenda agenda;
     private final SecondWriters writers;
+    private final BooleanSupplier isCrowded;
 
     private List<SecondWriters.Kept> saved = List.of();
     private boolean isSaving;
@@ -31,7 +33,8 @@ final class WriterLooks {
 
     private long seen;
 
-    WriterLooks(HostId self, Agenda agenda, SecondWriters writers) {
+    WriterLooks(HostId self, Agenda agenda, SecondWriters writers, BooleanSupplier isCrowded) {
+        this.isCrowded = isCrowded;
         this.self = self;
         this.agenda = agenda;
         this.writers = writers;
@@ -67,7 +70,8 @@ final class WriterLooks {
     private void look(RecurringJob job) {
         begun++;
         isWanted = false;
-        Runnable next = () -> agenda.after(REST_NS, () -> agenda.await(() -> isWanted, IDLE_NS, () -> look(job)));
+        long restNs = isCrowded.getAsBoolean() ? CROWDED_REST_NS : REST_NS;
+        Runnable next = () -> agenda.after(restNs, () -> agenda.await(() -> isWanted, IDLE_NS, () -> look(job)));
         agenda.issue(
                 new HostCommand.ReadWriters(),
                 found -> {

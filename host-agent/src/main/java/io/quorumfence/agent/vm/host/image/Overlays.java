@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,11 +34,12 @@ public final class Overlays {
      * Looks at no subdirectory, because that may be a mount that hangs. ls takes the types from the directory, and its
      * arguments exclude the mounts, for a server that sends no types.
      */
-    private static final String LIST = """
-            cd "$0" && names=$(ls -UApN "$@") || exit
-            printf '%s\\n' "$names" | grep -av '/$' | xargs -r -d '\\n' stat --printf '%f %.9Y\\0%n\\0' --
-            exit 0
-            """;
+    private static final String LIST = "exec ls -UApN \"$@\" -- \"$0\"/";
+
+    /** A file may be gone by now. */
+    private static final String DATES = "cd \"$0\" || exit; stat --printf '%f %.9Y\\0%n\\0' -- \"$@\"; exit 0";
+
+    private static final int NAMES_PER_CALL = 2_000;
 
     private static final String AS_OWNER = FileLooks.AS_OWNER + "on \"$2\" sh -c \"$@\"";
     /** Bounds how long an overlay can go unnoticed that an operator makes by hand during a failover. */
@@ -46,12 +48,38 @@ public final class Overlays {
     private final Map<Path, Directory> directories = new ConcurrentHashMap<>();
     private final Map<FenceToken, Long> provenNs = new ConcurrentHashMap<>();
 
-    /** The files of a directory at one time. Each header is read once, when it is first needed. */
+    /** The files of a directory at one time. Each date and header is read once, when it is first needed. */
     private static final class Listing {
         final long begunNs = System.nanoTime();
-        final Map<Path, Long> modifiedNs = new HashMap<>();
+        final Set<Path> files = new HashSet<>();
+        private final Set<Path> dated = new HashSet<>();
+        private final Map<Path, Long> modifiedNs = new HashMap<>();
         private final Set<Path> read = new HashSet<>();
         private final Map<Path, Path> backing = new HashMap<>();
+
+        /** Of the regular files that are not known. On a slow storage, each costs round trips. */
+        synchronized Map<Path, Long> modifiedNs(Path directory, Set<String> known) throws IOException {
+            List<Path> undated = files.stream()
+                    .filter(file -> !dated.contains(file) && !known.contains(file.toString()))
+                    .toList();
+            for (int from = 0; from < undated.size(); from += NAMES_PER_CALL) {
+                Stream<String> names = undated.stream()
+                        .skip(from)
+                        .limit(NAMES_PER_CALL)
+                        .map(file -> file.getFileName().toString());
+                String[] words = asOwner(DATES, directory, names).split("\0", -1);
+                for (int i = 0; i + 1 < words.length; i += 2) {
+                    String[] facts = words[i].split(" ", 2);
+                    if (FileLooks.isFile(Integer.parseInt(facts[0], 16))) {
+                        modifiedNs.put(directory.resolve(words[i + 1]), FileLooks.nanos(facts[1]));
+                    }
+                }
+            }
+            dated.addAll(undated);
+            Map<Path, Long> found = new HashMap<>(modifiedNs);
+            found.keySet().removeIf(file -> known.contains(file.toString()));
+            return found;
+        }
 
         synchronized Map<Path, Path> backingFiles(Set<Path> images) throws IOException {
             List<Path> unread =
@@ -71,32 +99,30 @@ public final class Overlays {
         synchronized Listing list(Path path, long notBeforeNs) throws IOException {
             if (latest.filter(listing -> listing.begunNs - notBeforeNs >= 0).isEmpty()) {
                 Listing listing = new Listing();
-                try (InputStream out = FileLooks.shell(AS_OWNER, "sh", arguments(path))) {
-                    String[] words = new String(out.readAllBytes(), StandardCharsets.UTF_8).split("\0", -1);
-                    for (int i = 0; i + 1 < words.length; i += 2) {
-                        String[] facts = words[i].split(" ", 2);
-                        if (FileLooks.isFile(Integer.parseInt(facts[0], 16))) {
-                            listing.modifiedNs.put(path.resolve(words[i + 1]), FileLooks.nanos(facts[1]));
-                        }
-                    }
-                }
+                Stream.of(asOwner(LIST, path, ignoredMounts(path)).split("\n", -1))
+                        .filter(name -> !name.isEmpty() && !name.endsWith("/"))
+                        .forEach(name -> listing.files.add(path.resolve(name)));
                 latest = Optional.of(listing);
             }
             return latest.orElseThrow();
         }
     }
 
-    private static List<String> arguments(Path directory) throws IOException {
+    private static String asOwner(String script, Path directory, Stream<String> words) throws IOException {
+        List<String> arguments =
+                Stream.concat(Stream.of(script, directory.toString()), words).toList();
+        try (InputStream out = FileLooks.shell(AS_OWNER, "sh", arguments)) {
+            return new String(out.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static Stream<String> ignoredMounts(Path directory) throws IOException {
         Mounts mounts = Mounts.read();
         Path real = mounts.resolve(directory.toString());
-        return Stream.concat(
-                        Stream.of(LIST, directory.toString()),
-                        mounts.all().stream()
-                                .map(Mounts.Mount::point)
-                                .filter(point -> real.equals(point.getParent()))
-                                .map(point -> "--ignore="
-                                        + point.getFileName().toString().replaceAll("[*?\\[\\\\]", "\\\\$0")))
-                .toList();
+        return mounts.all().stream()
+                .map(Mounts.Mount::point)
+                .filter(point -> real.equals(point.getParent()))
+                .map(point -> "--ignore=" + point.getFileName().toString().replaceAll("[*?\\[\\\\]", "\\\\$0"));
     }
 
     /** From when on a listing has every overlay of the fenced host: it has made none since the proof. */
@@ -114,6 +140,11 @@ public final class Overlays {
                 LOG.debug("{} will be listed again: {}", place, e.getMessage());
             }
         }));
+    }
+
+    /** Whether a listing of its directory that began at this time or later has the file. */
+    public boolean lists(Path file, long askedNs) throws IOException {
+        return list(Objects.requireNonNull(file.getParent()), askedNs).files.contains(file);
     }
 
     private Listing list(Path place, long askedNs) throws IOException {
@@ -146,10 +177,9 @@ public final class Overlays {
         Map<Path, Path> backing = new TreeMap<>();
         for (Path place : disks.isEmpty() ? List.<Path>of() : places) {
             Listing listing = list(place, askedNs);
-            Map<Path, Long> recent = new HashMap<>(listing.modifiedNs);
+            Map<Path, Long> recent = listing.modifiedNs(place, known);
             recent.entrySet()
                     .removeIf(file -> file.getValue() < earliestNs
-                            || known.contains(file.getKey().toString())
                             || isLeftover(file.getKey().toString(), file.getValue(), leftovers));
             candidates.putAll(recent);
             backing.putAll(listing.backingFiles(recent.keySet()));

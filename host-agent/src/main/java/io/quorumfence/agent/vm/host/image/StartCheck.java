@@ -13,6 +13,7 @@ import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.View;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +33,12 @@ import java.util.stream.Stream;
 public final class StartCheck {
     private static final int CHAIN_MAX = 200;
 
+    private static final long AHEAD_NS = TimeUnit.SECONDS.toNanos(30);
+
+    private record Ahead(MountProbe.Found file, long begunNs) {}
+
     private final HostResources resources;
+    private final Map<String, Ahead> ahead = new ConcurrentHashMap<>();
     private final Overlays overlays = new Overlays();
 
     /**
@@ -45,8 +53,47 @@ public final class StartCheck {
         this.resources = resources;
     }
 
+    /**
+     * Looks at the images of VMs whose host is suspected. A check after the proof then only lists their directories,
+     * unless it finds something wrong.
+     */
+    public void lookAhead(List<Part> parts) throws IOException {
+        long begunNs = System.nanoTime();
+        ahead.values().removeIf(old -> begunNs - old.begunNs > AHEAD_NS);
+        Stream<String> paths = parts.stream()
+                .filter(StartCheck::isNeededImage)
+                .flatMap(part -> resources.path(part.need()).stream())
+                .filter(path -> !path.startsWith("/dev/"));
+        look(paths).forEach((path, file) -> {
+            if (file.look().isFile()) {
+                ahead.put(path, new Ahead(file, begunNs));
+            }
+        });
+    }
+
+    private static boolean isNeededImage(Part part) {
+        return part.use().isImage() && part.use() != Part.Use.OPTIONAL;
+    }
+
     /** @param proof the fence claim that has proven the VM's host gone. Its VMs share one search for overlays */
     public Result run(
+            Hypervisor hypervisor,
+            List<Part> parts,
+            List<Machine.Leftover> leftovers,
+            Set<String> known,
+            Optional<FenceToken> proof)
+            throws IOException {
+        Result found = check(hypervisor, parts, leftovers, known, proof);
+        boolean isSound = found.overlay.isEmpty()
+                && parts.stream()
+                        .filter(StartCheck::isNeededImage)
+                        .allMatch(part ->
+                                part.flawIn(found.sights.get(part.need())).isEmpty());
+        // Only a fresh look holds a VM: the file may be gone, or readable again.
+        return isSound || proof.isEmpty() ? found : check(hypervisor, parts, leftovers, known, Optional.empty());
+    }
+
+    private Result check(
             Hypervisor hypervisor,
             List<Part> parts,
             List<Machine.Leftover> leftovers,
@@ -72,7 +119,8 @@ public final class StartCheck {
                         one.getKey().use().writesDisk() && !one.getValue().startsWith("/dev/"))) {
             overlays.prefetch(directories(paths, leftovers), sinceNs, resources.threads());
         }
-        Map<String, MountProbe.Found> files = look(paths.values().stream());
+        Map<String, MountProbe.Found> files =
+                proof.isPresent() ? lookSince(paths.values(), sinceNs) : look(paths.values().stream());
         Map<String, FileLooks.Look> disks = new HashMap<>();
         paths.forEach((part, path) -> {
             MountProbe.Found file = files.get(path);
@@ -90,11 +138,22 @@ public final class StartCheck {
         // Only now are the mounts known that the look has set off.
         Set<Path> directories = directories(paths, leftovers);
         Optional<Path> overlay = overlays.find(disks, directories, accounted, leftovers, sinceNs);
-        if (overlay.isPresent() && sinceNs != askedNs) {
-            // Only a fresh look holds a VM: the file may be gone, or readable again.
-            overlay = overlays.find(disks, directories, accounted, leftovers, askedNs);
-        }
         return new Result(views, overlay.map(Path::toString));
+    }
+
+    /** Takes the early look at each file that its directory has had since the proof. */
+    private Map<String, MountProbe.Found> lookSince(Collection<String> paths, long provenNs) throws IOException {
+        Map<String, MountProbe.Found> files = new HashMap<>();
+        for (String path : paths) {
+            Ahead early = ahead.get(path);
+            if (early != null
+                    && System.nanoTime() - early.begunNs <= AHEAD_NS
+                    && overlays.lists(Path.of(path), provenNs)) {
+                files.put(path, early.file);
+            }
+        }
+        files.putAll(look(paths.stream().filter(path -> !files.containsKey(path))));
+        return files;
     }
 
     private void checkImages(Map<Part, String> paths, Map<String, MountProbe.Found> files, Map<String, View> views)

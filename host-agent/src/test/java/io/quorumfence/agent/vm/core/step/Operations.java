@@ -21,13 +21,14 @@ import java.util.function.Supplier;
 /** The operations of one host. Their commands stay open until a test ends them. */
 public final class Operations {
 
-    private final Agenda agenda = new Agenda();
+    final Agenda agenda = new Agenda();
     private final List<Call<?>> open = new ArrayList<>();
     private final Supplier<Scan.Cell> cell;
     private final LongSupplier nowNs;
     private final IntentBook intents = new IntentBook();
     private final Scans scans;
     final VmStarter starter;
+    final StartTurns turns;
     final GuestStops stops;
     final VmMover mover;
     final Guests guests;
@@ -38,6 +39,7 @@ public final class Operations {
         this.nowNs = nowNs;
         scans = new Scans(agenda, core);
         starter = new VmStarter(agenda, core, scans, intents);
+        turns = new StartTurns(agenda, core, starter);
         stops = new GuestStops(agenda, core);
         mover = new VmMover(agenda, core, scans);
         guests = new Guests(agenda, core);

@@ -13,6 +13,7 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand.ReplyRefused;
 import io.quorumfence.model.observation.RequestObservation.GrantAsked;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -22,7 +23,10 @@ import io.quorumfence.record.PermitBasis;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +79,46 @@ class VmStarterTest {
         assertThat(operations.issued(HostCommand.Connect.class)).isEmpty();
         assertThat(operations.log()).last().asString().startsWith("Recovery started VM v1");
         assertThat(host.core.starting()).isEmpty();
+    }
+
+    private void queueBehindOthers() {
+        host.crash();
+        IntStream.range(0, VmStarter.JOBS_MAX).forEach(i -> host.core.jobs.starting.add(new VmId(new UUID(5, i))));
+        operations.step(() -> operations.turns.take(new RecoveryCalls.StartList(List.of(host.order()), List.of(), 1)));
+    }
+
+    @Test
+    void aStartThatWaitsIsReportedButGetsNoFavourFromTheHook() {
+        queueBehindOthers();
+        assertThat(host.core.starting()).contains(VM);
+        assertThat(host.core.jobs.starting).doesNotContain(VM);
+        assertThat(operations.issued(HostCommand.Connect.class)).isEmpty();
+
+        operations.step(host.core.jobs.starting::clear);
+        assertThat(operations.issued(HostCommand.Connect.class)).hasSize(1);
+    }
+
+    @Test
+    void aRecalledStartGivesItsPermitBackAndALateListDoesNotBeginIt() {
+        queueBehindOthers();
+        operations.step(() -> operations.turns.take(new RecoveryCalls.StartList(List.of(), List.of(PERMIT), 1)));
+        assertThat(operations.issued(HostCommand.EndPermit.class)).containsExactly(IDLE);
+
+        host.core.jobs.starting.clear();
+        operations.step(() -> operations.turns.take(new RecoveryCalls.StartList(List.of(host.order()), List.of(), 1)));
+        assertThat(host.core.starting()).isEmpty();
+    }
+
+    @Test
+    void looksAtTheImagesOfASuspectOnceForAWhile() {
+        operations.step(new SuspectsImages(operations.agenda, host.core.catalog.entries())::watch);
+        assertThat(operations.issued(HostCommand.LookAhead.class)).isEmpty();
+        host.suspects = Set.of(CoreHost.H1);
+        operations.tick();
+        operations.end(HostCommand.LookAhead.class, HostCommand.Done.DONE);
+        assertThat(operations.issued(HostCommand.LookAhead.class)).isEmpty();
+        host.scanAfter(TimeUnit.SECONDS.toNanos(21));
+        assertThat(operations.issued(HostCommand.LookAhead.class)).hasSize(1);
     }
 
     @Test

@@ -120,6 +120,43 @@ class StartCheckTest {
         assertThat(found(check, Optional.of(SECOND))).contains(ofAnotherHost.toString());
     }
 
+    @Test
+    void anEarlyLookHidesNoOverlayThatWasMadeBeforeTheProof() throws IOException {
+        StartCheck check = new StartCheck(resources);
+        check.lookAhead(List.of(Part.of(Part.PATH + disk, Part.Use.DISK)));
+        Path overlay = overlay("s1", disk.toString());
+        assertThat(found(check, Optional.of(FIRST))).contains(overlay.toString());
+    }
+
+    @Test
+    void anEarlyLookHidesNoMissingDisk() throws IOException {
+        StartCheck check = new StartCheck(resources);
+        Part part = Part.of(Part.PATH + disk, Part.Use.DISK);
+        check.lookAhead(List.of(part));
+        Files.delete(disk);
+        assertThat(flawOf(check, part, Optional.of(FIRST))).contains(Part.Flaw.MISSING);
+    }
+
+    @Test
+    void onlyACheckAfterAProofTakesAnEarlyLook() throws IOException {
+        StartCheck check = new StartCheck(resources);
+        Part part = Part.of(Part.PATH + disk, Part.Use.DISK);
+        check.lookAhead(List.of(part));
+        // The name stays in the directory, and only a look at the file shows that it leads nowhere.
+        Files.delete(disk);
+        Files.createSymbolicLink(disk, directory.resolve("nowhere"));
+        assertThat(flawOf(check, part, Optional.of(FIRST))).isEmpty();
+        assertThat(flawOf(check, part, Optional.empty())).contains(Part.Flaw.MISSING);
+    }
+
+    private static Optional<Part.Flaw> flawOf(StartCheck check, Part part, Optional<FenceToken> proof)
+            throws IOException {
+        return check.run(new ProcessHypervisor("none"), List.of(part), List.of(), Set.of(), proof)
+                .sights()
+                .get(part.need())
+                .flaw();
+    }
+
     private Optional<String> found(StartCheck check, Optional<FenceToken> proof) throws IOException {
         List<Part> parts = List.of(Part.of(Part.PATH + disk, Part.Use.DISK));
         return check.run(new ProcessHypervisor("none"), parts, List.of(), Set.of(), proof)
