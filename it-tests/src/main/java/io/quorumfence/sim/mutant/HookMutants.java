@@ -26,6 +26,15 @@ final class HookMutants {
                 Mutant.of("the-hook-waits-without-a-bound", "I7")
                         .shared("config/Hook.java", "Math.min(wantedNs,", "Math.max(wantedNs,")
                         .shownBy("start-on-hung-storage"),
+                Mutant.of("a-late-list-is-no-answer", "13")
+                        .core("LocalDesk.java", "if (s.inventory.published().complete()) {", "if (nowNs < 0) {")
+                        .shownBy("busy-list-failover"),
+                Mutant.of("a-start-hides-all-ends", "13")
+                        .core("VmInventory.java", "undescribed.filter(vms -> vms.contains(vm))", "undescribed")
+                        .shownBy("busy-list-stop"),
+                Mutant.of("an-undescribed-vm-ends", "13")
+                        .core("VmEnds.java", "&& !agent.inventory.isUndescribed(permit.vm())", "")
+                        .shownBy("busy-list-undescribed"),
                 Mutant.of("a-hung-libvirt-bars-the-cell", "0201")
                         .core("Permits.java", " || (listed.scanned() && agent.context.asksForEachStart())", "")
                         .shownBy("HUNGLIST"),

@@ -59,6 +59,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 LeftoverAttacks.all(),
                 VoidPermitAttacks.all(),
                 HookAttacks.all(),
+                BusyListAttacks.all(),
                 StartAttacks.all(),
                 MoveAttacks.all(),
                 AheadAttacks.all(),

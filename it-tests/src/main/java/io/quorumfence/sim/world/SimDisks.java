@@ -54,12 +54,21 @@ public final class SimDisks {
     void describe() {
         boolean onCeph = host.cell.ceph.disks.isOn;
         if (!disks.isEmpty() || !declared.isEmpty() || onCeph) {
-            host.agent.offer(() -> new LocalObservation.VmsDescribed(
-                    Stream.of(disks.keySet(), declared.keySet(), onCeph ? host.vms.all() : Set.<VmId>of())
-                            .flatMap(Set::stream)
-                            .distinct()
-                            .collect(Collectors.toMap(vm -> vm, this::traits))));
+            describe(onCeph);
         }
+    }
+
+    /** libvirt answers a list late. */
+    void describeRunning() {
+        describe(true);
+    }
+
+    private void describe(boolean allRunning) {
+        host.agent.offer(() -> new LocalObservation.VmsDescribed(
+                Stream.of(disks.keySet(), declared.keySet(), allRunning ? host.vms.all() : Set.<VmId>of())
+                        .flatMap(Set::stream)
+                        .distinct()
+                        .collect(Collectors.toMap(vm -> vm, this::traits))));
     }
 
     /** Empty unless a script has put the VM's disk on a quorum storage. */

@@ -107,7 +107,10 @@ public final class SimEffects {
             host.disks.look(c);
         } else if (command instanceof LocalCommand.ListVms c) {
             long delay = host.vms.libvirtHangs ? 1_000 * SimCell.MILLI : cell.upTo(20 * SimCell.MILLI);
-            later(host, delay, () -> host.agent.offer(() -> host.vms.listed(c.question())));
+            later(
+                    host,
+                    host.vms.isListHeld() ? SimVms.LIST_LIMIT_NS : delay,
+                    () -> host.agent.offer(() -> host.vms.listed(c.question())));
         } else if (command instanceof LocalCommand.TakeLock c) {
             cell.lock.take(host, c);
         } else if (command instanceof LocalCommand.ReleaseLock c) {

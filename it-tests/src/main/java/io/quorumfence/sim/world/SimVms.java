@@ -28,6 +28,11 @@ public final class SimVms {
         FAILED
     }
 
+    /** VmWatch waits so long for libvirt's list. */
+    static final long LIST_LIMIT_NS = 1_400 * SimCell.MILLI;
+    /** With so many starts at once, one hook or another is always running. */
+    private static final int STARTS_THAT_HOLD_LIST = 4;
+
     final SimHook hook;
     VmEvents events = VmEvents.IGNORED;
 
@@ -65,6 +70,10 @@ public final class SimVms {
     public boolean attachesDisksLater;
 
     private long starts;
+    /** Since when each start has waited in the hook. */
+    private final Map<VmId, Long> inHookNs = new HashMap<>();
+    /** Whether libvirt still owes the answer to a list that has gone without it. */
+    private boolean owesList;
 
     /** VMs of which libvirt never told the hook that they had ended. */
     private final Set<VmId> unreported = new TreeSet<>();
@@ -182,7 +191,9 @@ public final class SimVms {
     }
 
     private void ask(VmId vm, long mine, long execNs) {
+        inHookNs.put(vm, host.cell.time.nowNs());
         hook.askStart(vm, Optional.empty(), yes -> {
+            inHookNs.remove(vm);
             if (isStarting(vm, mine) && yes.isPresent()) {
                 exec(vm, mine, execNs);
             } else if (isStarting(vm, mine)) {
@@ -438,6 +449,8 @@ public final class SimVms {
     /** The power is gone, and every process with it. */
     void lose() {
         starting.clear();
+        inHookNs.clear();
+        owesList = false;
         callers.clear();
         hook.powerLost();
         stuck.clear();
@@ -455,12 +468,24 @@ public final class SimVms {
     /** Libvirt's event, some time later, or never. */
     private void changed() {
         events.changed();
+        if (owesList && !libvirtHangs) {
+            owesList = false;
+            host.disks.describeRunning();
+        }
         if (!libvirtHangs) {
             host.after(host.cell.upTo(30 * SimCell.MILLI), () -> host.agent.offer(() -> listed(0)));
         }
     }
 
+    /** libvirt's list waits for every hook that is running. */
+    boolean isListHeld() {
+        return (host.config.hook().isAsked() && starting.size() >= STARTS_THAT_HOLD_LIST)
+                || inHookNs.values().stream().anyMatch(sinceNs -> host.cell.time.nowNs() - sinceNs > LIST_LIMIT_NS);
+    }
+
     LocalObservation.VmsListed listed(long question) {
+        boolean isHeld = isListHeld();
+        owesList |= isHeld;
         List<VmSeen> seen = new ArrayList<>();
         boolean scanned = !libvirtHangs || host.cell.chance(scans);
         for (VmId vm : running.keySet()) {
@@ -469,10 +494,12 @@ public final class SimVms {
                 shownTo.put(vm, libvirtHangs ? -1 : host.agent.process());
             }
         }
-        if (listsStarting) {
+        if (listsStarting && !isHeld) {
             starting.keySet().forEach(vm -> seen.add(new VmSeen(vm, "vm", 0, 0, "paused")));
         }
         boolean inFlight = !hidesStarting && !(starting.isEmpty() && arriving.isEmpty());
-        return new LocalObservation.VmsListed(seen, !libvirtHangs, scanned, inFlight, inFlight, question);
+        // Without libvirt's answer, only a fork shows a start, and that lasts a moment.
+        boolean unnamed = inFlight && !(isHeld && host.cell.chance(0.9));
+        return new LocalObservation.VmsListed(seen, !libvirtHangs && !isHeld, scanned, inFlight, unnamed, question);
     }
 }

@@ -41,7 +41,10 @@ public sealed interface LocalObservation extends Observation {
         }
     }
 
-    /** What libvirt's definitions of the running VMs say; told when it changes. One that is missing is not known. */
+    /**
+     * What libvirt's definitions of the running VMs say. One that is missing is not known. It is told when it changes,
+     * and whenever libvirt has answered too late for a list.
+     */
     record VmsDescribed(Map<VmId, VmTraits> vms) implements LocalObservation {
         public VmsDescribed {
             vms = Map.copyOf(vms);

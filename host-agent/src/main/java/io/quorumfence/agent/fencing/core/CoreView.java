@@ -146,7 +146,7 @@ public record CoreView(
                 new OwnVms(
                         s.inventory.vms(),
                         s.inventory.isComplete(),
-                        s.inventory.showsEnds(s.context.asksForEachStart())),
+                        s.inventory.showsEnds(s.context.asksForEachStart()) && !s.inventory.hasUndescribed()),
                 storages,
                 s.detector.suspects(),
                 s.fencing.toBlocklist(),

@@ -9,16 +9,21 @@ final class LocalDesk {
 
     static void take(AgentState s, LocalObservation observation, long nowNs, Out out) {
         if (observation instanceof LocalObservation.VmsListed listed) {
-            boolean isStarting =
-                    s.permits.isStartWaiting() || (!listed.complete() && s.inventory.showsNewProcess(listed));
             s.inventory.listed(listed);
-            s.alerting.vmsListed(listed.complete(), isStarting, nowNs);
             s.disks.vmsListed(listed, s.leaseExpiry.stopsVms(), nowNs);
             s.permits.vmsListed(listed, nowNs, out);
             s.leaseExpiry.listed(listed, out);
+            if (listed.complete()) {
+                s.alerting.libvirtAnswered(nowNs);
+            } else if (isStarting(s)) {
+                s.alerting.startsHoldList(nowNs);
+            }
         } else if (observation instanceof LocalObservation.VmsDescribed described) {
             s.inventory.described(described);
             s.disks.vmsDescribed();
+            if (s.inventory.published().complete()) {
+                s.alerting.libvirtAnswered(nowNs);
+            }
         } else if (observation instanceof LocalObservation.VmReleased released) {
             s.permits.vmReleased(released, out);
         } else if (observation instanceof LocalObservation.DiskLost lost) {
@@ -59,5 +64,12 @@ final class LocalDesk {
             s.replica.storeAged(nowNs, out);
             s.replica.noteUsage();
         }
+    }
+
+    /** From the request for a start until libvirt has listed its process. */
+    private static boolean isStarting(AgentState s) {
+        return s.permits.isStartWaiting()
+                || (s.local.isJoined() && s.permits.mayStartUnseen())
+                || s.inventory.hasUndescribed();
     }
 }

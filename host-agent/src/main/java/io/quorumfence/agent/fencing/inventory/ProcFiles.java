@@ -21,6 +21,7 @@ final class ProcFiles {
     private static final int ARGUMENTS_MAX = 512 * 1024;
     private static final String DELETED = " (deleted)";
     private static final long KERNEL_THREAD_FLAG = 0x0020_0000;
+    private static final long EXITING_FLAG = 0x4;
     private static final int STATE = 0;
     private static final int FLAGS = 6;
     private static final int THREADS = 17;
@@ -33,7 +34,7 @@ final class ProcFiles {
     }
 
     /** The parts of a stat line that matter here. */
-    record Stat(String command, char state, boolean kernelThread, long threads, long startTicks) {
+    record Stat(String command, char state, boolean kernelThread, boolean exiting, long threads, long startTicks) {
         boolean hasEnded() {
             return state == 'Z' || state == 'X' || state == 'x';
         }
@@ -77,7 +78,7 @@ final class ProcFiles {
         }
     }
 
-    /** The arguments, each as a whole; empty when there are none (any more) or more than can be read. */
+    /** The arguments, each as a whole; empty when the process has ended, or has more than can be read. */
     Optional<List<String>> arguments(long pid, long thread) throws IOException {
         byte[] bytes;
         Path file = proc.resolve(pid + "/task/" + thread + "/cmdline");
@@ -87,7 +88,7 @@ final class ProcFiles {
             return goneOr(file, e);
         }
         if (bytes.length == 0 || bytes.length == ARGUMENTS_MAX) {
-            return Optional.empty();
+            return bytes.length == 0 ? Optional.of(List.of()) : Optional.empty();
         }
         String[] words = new String(bytes, StandardCharsets.UTF_8).split("\0", -1);
         return Optional.of(Arrays.asList(words));
@@ -130,10 +131,12 @@ final class ProcFiles {
         int open = line.indexOf('(');
         int close = line.lastIndexOf(')');
         String[] fields = line.substring(close + 2).split(" ", START + 2);
+        long flags = Long.parseLong(fields[FLAGS]);
         return new Stat(
                 line.substring(open + 1, close),
                 fields[STATE].charAt(0),
-                (Long.parseLong(fields[FLAGS]) & KERNEL_THREAD_FLAG) != 0,
+                (flags & KERNEL_THREAD_FLAG) != 0,
+                (flags & EXITING_FLAG) != 0,
                 Long.parseLong(fields[THREADS]),
                 Long.parseLong(fields[START].strip()));
     }

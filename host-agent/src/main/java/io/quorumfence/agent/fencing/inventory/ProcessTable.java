@@ -57,6 +57,14 @@ final class ProcessTable {
                 if (before.isEmpty() || before.get().kernelThread()) {
                     return;
                 }
+                QemuProcess same = known.get(new Key(pid, before.get().startTicks()));
+                if (same != null
+                        && !same.exiting()
+                        && !before.get().exiting()
+                        && !before.get().hasEnded()) {
+                    findings.put(same); // A full host has many of these, and each costs only this read.
+                    return;
+                }
                 Findings one = new Findings();
                 judge(pid, before.get(), one);
                 if (one.isEmpty()) {
@@ -112,8 +120,12 @@ final class ProcessTable {
             return;
         }
         Optional<List<String>> arguments = files.arguments(pid, thread);
-        if (arguments.isEmpty()) {
-            exiting(pid, stat, into);
+        if (arguments.isEmpty() || arguments.get().isEmpty()) {
+            if (arguments.isPresent() && isLoading(pid, thread)) {
+                into.starting = true;
+            } else {
+                exiting(pid, stat, into);
+            }
             return;
         }
         Optional<VmId> vm = uuid(arguments.get());
@@ -125,6 +137,17 @@ final class ProcessTable {
                 name(arguments.get()),
                 arguments.get().contains("-incoming"),
                 false)));
+    }
+
+    /**
+     * Whether a qemu lacks its arguments because the kernel is still loading it. The kernel marks a process that exits
+     * before it takes the arguments away, so this must be read after them.
+     */
+    private boolean isLoading(long pid, long thread) throws IOException {
+        return pid == thread
+                && files.stat(pid)
+                        .filter(now -> !now.exiting() && !now.hasEnded())
+                        .isPresent();
     }
 
     /** No program or no arguments, but still there: what it was is known only if it was seen before. */

@@ -33,6 +33,8 @@ public final class VmWatch implements AutoCloseable {
     private static final Duration ROUND_LIMIT = Duration.ofMillis(1400);
 
     private static final Duration GATHER_EVENTS = Duration.ofMillis(50);
+    /** Each start has several events, and each list costs a full host a look at every VM. */
+    private static final Duration BETWEEN_EVENT_LISTS = Duration.ofMillis(300);
 
     private final Consumer<Observation> sink;
     private final ScheduledThreadPoolExecutor clockwork;
@@ -42,6 +44,10 @@ public final class VmWatch implements AutoCloseable {
     private final VmMerge merge = new VmMerge();
     private final List<Round> open = new ArrayList<>();
     private Map<VmId, VmTraits> traits = Map.of();
+    /** The first of libvirt's answers that no finished round has gone without. */
+    private long firstTimely;
+
+    private volatile long eventListNs = System.nanoTime() - BETWEEN_EVENT_LISTS.toNanos();
     volatile String note = "";
 
     private VmWatch(VmWatchSpec spec, Consumer<Observation> sink) {
@@ -90,9 +96,17 @@ public final class VmWatch implements AutoCloseable {
     /** Events come in bursts, and a list made once after them says as much. */
     private void somethingHappened() {
         if (eventPending.compareAndSet(false, true)) {
-            later(() -> eventPending.set(false), GATHER_EVENTS.toMillis());
-            later(() -> begin(0), GATHER_EVENTS.toMillis());
+            long restMs = BETWEEN_EVENT_LISTS
+                    .minusNanos(System.nanoTime() - eventListNs)
+                    .toMillis();
+            later(this::listAfterEvents, Math.max(GATHER_EVENTS.toMillis(), restMs));
         }
+    }
+
+    private void listAfterEvents() {
+        eventListNs = System.nanoTime();
+        eventPending.set(false);
+        begin(0);
     }
 
     private void begin(long question) {
@@ -113,7 +127,7 @@ public final class VmWatch implements AutoCloseable {
 
     private void listed(long number, DomainList list) {
         merge.remember(list);
-        tellTraits(list);
+        tellTraits(list, number < firstTimely);
         for (Round round : List.copyOf(open)) {
             if (number >= round.listNumber && round.list.isEmpty()) {
                 round.list = Optional.of(list);
@@ -122,11 +136,14 @@ public final class VmWatch implements AutoCloseable {
         }
     }
 
-    /** What a list that was cut short does not name stays as it was last known. */
-    private void tellTraits(DomainList list) {
+    /**
+     * What a list that was cut short does not name stays as it was last known. A late answer is always told, because
+     * nothing else shows the core that libvirt is only busy.
+     */
+    private void tellTraits(DomainList list, boolean isLate) {
         Map<VmId, VmTraits> now = new HashMap<>();
         list.domains().forEach(domain -> domain.traits().ifPresent(traits -> now.put(domain.vm(), traits)));
-        if (list.complete() && !now.equals(traits)) {
+        if (list.complete() && (isLate || !now.equals(traits))) {
             traits = now;
             sink.accept(new LocalObservation.VmsDescribed(now));
         }
@@ -140,6 +157,7 @@ public final class VmWatch implements AutoCloseable {
 
     private void finish(Round round) {
         if (open.remove(round)) {
+            firstTimely = round.list.isEmpty() ? Math.max(firstTimely, round.listNumber + 1) : firstTimely;
             tellTrouble(round);
             sink.accept(merge.merge(round.scan, round.list, round.question));
         }

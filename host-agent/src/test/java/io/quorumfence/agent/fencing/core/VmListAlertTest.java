@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.agent.fencing.core.base.Out;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
+import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
+import io.quorumfence.model.observation.LocalObservation.VmsDescribed;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
 import io.quorumfence.model.observation.RequestObservation.StartAsked;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -49,14 +52,34 @@ class VmListAlertTest {
     }
 
     @Test
-    void aLibvirtThatKeepsStartingVmsRaisesNoAlertUntilItStops() {
+    void aLibvirtThatAnswersLateBesideStartsRaisesNoAlert() {
         assertThat(alertsAfterList(true)).isFalse();
-        for (int pid = 1; pid <= 4; pid++) {
+        for (int pid = 1; pid <= 5; pid++) {
             running.add(new VmSeen(new VmId(new UUID(1, pid)), "v" + pid, pid, pid, "running"));
+            for (long endNs = nowNs + RecurringJob.LIMIT_NS / 2; nowNs < endNs; ) {
+                assertThat(alertsAfterList(false)).isFalse();
+            }
+            LocalDesk.take(state, new VmsDescribed(Map.of()), nowNs, new Out());
+        }
+    }
+
+    @Test
+    void aLibvirtThatHangsInAStartRaisesTheAlertLikeAnOverdueJob() {
+        assertThat(alertsAfterList(true)).isFalse();
+        running.add(new VmSeen(new VmId(new UUID(1, 1)), "v", 1, 1, "running"));
+        for (long endNs = nowNs + RecurringJob.LIMIT_NS + suspectNs; nowNs <= endNs; ) {
             assertThat(alertsAfterList(false)).isFalse();
         }
+        assertThat(alertsAfterList(false)).isTrue();
+    }
+
+    @Test
+    void aLateAnswerDoesNotMakeUpForTheProcessTable() {
+        assertThat(alertsAfterList(true)).isFalse();
+        isScanned = false;
         assertThat(alertsAfterList(false)).isFalse();
         assertThat(alertsAfterList(false)).isFalse();
+        LocalDesk.take(state, new VmsDescribed(Map.of()), nowNs, new Out());
         assertThat(alertsAfterList(false)).isTrue();
     }
 

@@ -6,6 +6,7 @@ import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,7 +113,7 @@ class ProcessTableTest {
         arguments(PID, PID, "qemu-system-x86_64", "-uuid", VM.toString());
         ProcessTable table = table();
         table.scan();
-        process(PID, 'D', "qemu-system-x86", 100);
+        exits(PID);
         Files.delete(dir.resolve(PID + "/task/" + PID + "/exe"));
         ProcessScan scan = table.scan();
         assertThat(scan.vms()).singleElement().satisfies(vm -> {
@@ -171,6 +172,18 @@ class ProcessTableTest {
     }
 
     @Test
+    void aQemuWithoutArgumentsIsAStartUnlessItExits() throws IOException {
+        process(PID, 'R', "qemu-system-x86", 100);
+        program(PID, PID, "qemu-system-x86_64");
+        Files.writeString(dir.resolve(PID + "/task/" + PID + "/cmdline"), "");
+        assertThat(table().scan()).isEqualTo(new ProcessScan(List.of(), true, true, ""));
+
+        exits(PID);
+
+        assertThat(table().scan().complete()).isFalse();
+    }
+
+    @Test
     void aForkOfLibvirtsDaemonMayBeAStart() throws IOException {
         process(PID, 'S', "rpc-libvirtd", 100);
         program(PID, PID, "libvirtd");
@@ -199,6 +212,13 @@ class ProcessTableTest {
         Files.createDirectories(dir.resolve(pid + "/task/" + pid));
         Files.writeString(dir.resolve(pid + "/stat"), stat(pid, state, command, start));
         Files.writeString(dir.resolve(pid + "/task/" + pid + "/stat"), stat(pid, state, command, start));
+    }
+
+    /** The kernel sets PF_EXITING first. */
+    private void exits(long pid) throws IOException {
+        Files.writeString(
+                dir.resolve(pid + "/stat"),
+                stat(pid, 'D', "qemu-system-x86", 100).replace(" 4194560 ", " 4194564 "));
     }
 
     private void thread(long pid, long thread, char state, String command) throws IOException {

@@ -7,6 +7,7 @@ import io.quorumfence.agent.fencing.core.base.Timing;
 import io.quorumfence.agent.fencing.core.network.NetworkView;
 import io.quorumfence.agent.fencing.core.reaction.PolicyView;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.message.AlertCode;
@@ -15,6 +16,7 @@ import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.observation.EffectObservation;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** What the core remembers only for its alerts. Not journalled, and no decision reads it. */
@@ -32,8 +34,10 @@ public final class Alerting {
     /** For each receiver whose last delivery failed, the reason. */
     private final Map<String, String> undelivered = new TreeMap<>();
 
-    /** When the VM list was last complete, or held up by a start that waited for this agent. */
+    /** From when a complete VM list is missed. */
     private long listExpectedNs = Timing.NEVER;
+
+    private Optional<Long> libvirtAnsweredNs = Optional.empty();
 
     /** The policy's transitions at the last check. */
     private long transitions;
@@ -105,14 +109,18 @@ public final class Alerting {
         certificates = read.trouble();
     }
 
-    /** libvirt lists no VM while a start waits for the hook, and seldom in time while it starts one after another. */
-    public void vmsListed(boolean complete, boolean startWaiting, long nowNs) {
-        if (complete || startWaiting) {
-            listExpectedNs = nowNs;
-        }
+    /** A late answer counts too where the process table is a complete list (rule 13). */
+    public void libvirtAnswered(long nowNs) {
+        libvirtAnsweredNs = Optional.of(nowNs);
+        listExpectedNs = nowNs;
     }
 
-    /** For how long the VM list has not been complete although no start waited. */
+    /** libvirt's list waits for each hook that runs. Beside starts it therefore has as long as any recurring job. */
+    public void startsHoldList(long nowNs) {
+        listExpectedNs = Math.min(nowNs, libvirtAnsweredNs.orElse(Timing.NEVER) + RecurringJob.LIMIT_NS);
+    }
+
+    /** For how long a complete VM list has been missed. */
     public long listMissingNs(long nowNs) {
         return nowNs - listExpectedNs;
     }

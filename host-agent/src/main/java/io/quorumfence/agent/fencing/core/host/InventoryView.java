@@ -16,10 +16,15 @@ public interface InventoryView {
 
     /**
      * Whether a VM that the latest list lacks has ended (rule 13). With an enforcing hook the process table is enough,
-     * once libvirt has told this agent which storages the VMs write.
+     * once libvirt has told this agent which storages the VMs write. Ask {@link #isUndescribed} for each VM.
      */
     default boolean showsEnds(boolean hookEnforces) {
         return isComplete();
+    }
+
+    /** Whether libvirt has not told which storages this new VM writes, so that its last writes cannot be awaited. */
+    default boolean isUndescribed(VmId vm) {
+        return false;
     }
 
     /** Whether a start may be under way that has no process yet. */

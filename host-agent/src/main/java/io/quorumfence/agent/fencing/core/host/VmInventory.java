@@ -7,8 +7,10 @@ import io.quorumfence.model.VmList;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.VmTraits;
 import io.quorumfence.model.observation.LocalObservation;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -20,7 +22,11 @@ public final class VmInventory implements InventoryView {
     private List<VmSeen> vms = List.of();
     private boolean complete;
     private List<VmSeen> lastComplete = List.of();
+    /** Whether libvirt has given this agent a whole list. */
     private boolean areDescribed;
+    /** The VMs that have appeared since then, and of which libvirt has told nothing. They may have ended again. */
+    private Optional<Set<VmId>> undescribed = Optional.empty();
+
     private boolean scanned;
     private boolean startInFlight;
     private Map<VmId, VmTraits> traits = Map.of();
@@ -44,6 +50,16 @@ public final class VmInventory implements InventoryView {
     @Override
     public boolean showsEnds(boolean hookEnforces) {
         return complete || (scanned && areDescribed && hookEnforces);
+    }
+
+    @Override
+    public boolean isUndescribed(VmId vm) {
+        return undescribed.filter(vms -> vms.contains(vm)).isPresent();
+    }
+
+    /** Whether any VM {@link #isUndescribed}. */
+    public boolean hasUndescribed() {
+        return undescribed.isPresent();
     }
 
     @Override
@@ -91,23 +107,32 @@ public final class VmInventory implements InventoryView {
         return false;
     }
 
-    /** Whether a VM has a process in this list that had none in the last one, unless that was cut short. */
-    public boolean showsNewProcess(LocalObservation.VmsListed listed) {
-        return scanned && listed.vms().stream().anyMatch(seen -> seen.pid() > 0 && !runs(seen.vm()));
-    }
-
     public void listed(LocalObservation.VmsListed listed) {
-        lastComplete = listed.complete() ? listed.vms() : lastComplete;
-        // A VM that has appeared since libvirt last answered is not described, so its last writes cannot be awaited.
-        areDescribed = listed.complete() || (areDescribed && ids(lastComplete).containsAll(ids(listed.vms())));
+        if (listed.complete()) {
+            lastComplete = listed.vms();
+            areDescribed = true;
+            undescribed = Optional.empty();
+        } else {
+            noteUndescribed(listed.vms());
+        }
         vms = listed.vms();
         complete = listed.complete();
         scanned = listed.scanned();
         startInFlight = listed.inFlight();
     }
 
-    private static Set<VmId> ids(List<VmSeen> vms) {
-        return vms.stream().map(VmSeen::vm).collect(Collectors.toSet());
+    /** {@code LastWrites} learns the storages of each process for which libvirt has sent traits, however late. */
+    private void noteUndescribed(List<VmSeen> listed) {
+        Set<VmId> known = lastComplete.stream().map(VmSeen::vm).collect(Collectors.toSet());
+        Set<VmId> left = new HashSet<>(undescribed.orElse(Set.of()));
+        for (VmSeen seen : listed) {
+            if (known.contains(seen.vm()) || (seen.pid() > 0 && traits.containsKey(seen.vm()))) {
+                left.remove(seen.vm());
+            } else {
+                left.add(seen.vm());
+            }
+        }
+        undescribed = left.isEmpty() ? Optional.empty() : Optional.of(left);
     }
 
     public void described(LocalObservation.VmsDescribed described) {

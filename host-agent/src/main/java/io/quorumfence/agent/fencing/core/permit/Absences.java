@@ -126,6 +126,9 @@ final class Absences {
         } else if (!agent.inventory.showsEnds(agent.context.asksForEachStart())) {
             answer = Absence.UNKNOWN;
             detail = "the VM list is incomplete";
+        } else if (agent.inventory.isUndescribed(wait.vm())) {
+            answer = Absence.UNKNOWN;
+            detail = "libvirt has not told which storages its last run wrote";
         } else if (listed.unnamed()) {
             answer = Absence.UNKNOWN;
             detail = "libvirt is starting a VM that it has not named yet";

@@ -3,6 +3,7 @@ package io.quorumfence.agent.fencing.core.permit;
 import io.quorumfence.agent.fencing.core.base.Out;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.LocalObservation.VmReleased;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -119,18 +121,22 @@ final class VmEnds {
     }
 
     void listed(VmsListed listed, Predicate<Permit> redeemedAgain, long nowNs, Out out) {
+        Set<VmId> running = listed.vms().stream()
+                .filter(seen -> seen.pid() > 0)
+                .map(VmSeen::vm)
+                .collect(Collectors.toSet());
         for (Permit permit : agent.replica.ownRedeemed()) {
-            boolean here = agent.inventory.lists(permit.vm());
             if (permits.awaitsList(permit.id()) || redeemedAgain.test(permit)) {
                 continue;
             }
-            if (agent.inventory.runs(permit.vm())) {
+            if (running.contains(permit.vm())) {
                 permits.of(permit.id()).spend();
-            } else if (!here
+            } else if (!agent.inventory.lists(permit.vm())
                     && agent.local.isJoined()
                     && agent.disks.mayStillWrite(permit.vm()).isEmpty()
                     && isUsedUp(permit)
                     && agent.inventory.showsEnds(agent.context.asksForEachStart())
+                    && !agent.inventory.isUndescribed(permit.vm())
                     && !listed.unnamed()
                     && isBarred(permit.vm(), listed, out)) {
                 permits.end(permit.id(), true, nowNs);

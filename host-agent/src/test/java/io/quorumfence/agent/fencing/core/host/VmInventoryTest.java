@@ -31,13 +31,22 @@ class VmInventoryTest {
     }
 
     @Test
-    void aVmThatLibvirtNeverListedHidesAllEndsUntilLibvirtAnswers() {
+    void aVmThatLibvirtNeverListedHidesOnlyItsOwnEndUntilLibvirtAnswers() {
         list(true, 1);
         list(false, 1, 2);
-        list(false, 1);
-        assertThat(inventory.showsEnds(true)).isFalse();
-        list(true, 1);
         list(false);
         assertThat(inventory.showsEnds(true)).isTrue();
+        assertThat(inventory.isUndescribed(new VmId(new UUID(1, 1)))).isFalse();
+        assertThat(inventory.isUndescribed(new VmId(new UUID(1, 2)))).isTrue();
+
+        list(true, 1);
+        list(false);
+        assertThat(inventory.hasUndescribed()).isFalse();
+    }
+
+    @Test
+    void noEndShowsBeforeLibvirtHasAnswered() {
+        list(false);
+        assertThat(inventory.showsEnds(true)).isFalse();
     }
 }
