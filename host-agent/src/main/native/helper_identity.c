@@ -133,10 +133,21 @@ static enum likeness read_once(pid_t pid, const struct fence_request *request, b
     return likeness;
 }
 
+/* Most processes of a full host are other programs or other VMs, which their program and arguments show by themselves.
+ * If another process takes the pid between the two reads, it is younger than this look. */
+static bool is_plainly_other(pid_t pid, const struct fence_request *request) {
+    char path[4096];
+    struct identity unused = {.pid = pid};
+    return proc_exe(pid, pid, path, sizeof path) == PROC_OK &&
+           (!is_qemu_program(path) || by_arguments(pid, true, request, &unused) == LIKE_NOTHING);
+}
+
 void identity_read(pid_t pid, const struct fence_request *request, bool strict, struct identity *identity) {
     bool torn = true;
     memset(identity, 0, sizeof *identity);
     identity->pid = pid;
+    if (!strict && !request->all && is_plainly_other(pid, request))
+        return;
     for (int tries = 0; torn && tries < 3; tries++)
         identity->likeness = read_once(pid, request, strict, identity, &torn);
     if (torn)
