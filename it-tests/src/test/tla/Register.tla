@@ -101,6 +101,13 @@ Decided(p) ==
        ELSE block' = block /\ pc' = [pc EXCEPT ![p] = "done"]
     /\ Fresh(p) /\ UNCHANGED <<disk, late, restarts, old>>
 
+(* A peer sends a version that it has decided over the network, before its block shows that. *)
+RecordShown(p) ==
+    /\ \E x \in decided \cup (IF Off("ShownIsDecided") THEN {<<block[q].version, block[q].value>> : q \in Hosts} ELSE {}) :
+         /\ x[1] >= block[p].version /\ x[1] < Versions /\ x[2] # 0
+         /\ block' = [block EXCEPT ![p] = Empty(x[1] + 1, x[2])] /\ decided' = decided \cup {x}
+    /\ pc' = [pc EXCEPT ![p] = "idle"] /\ Fresh(p) /\ UNCHANGED <<disk, late, restarts, old>>
+
 NotAfter(y, x) == \/ y.version < x.version
                   \/ y.version = x.version /\ (y.mbal < x.mbal \/ (y.mbal = x.mbal /\ y.bal <= x.bal))
 
@@ -116,6 +123,7 @@ AgentStarted(p) ==
 Next == \/ LateWriteLands
         \/ \E d \in Storages : StorageRestored(d)
         \/ \E p \in Hosts : \/ Proposed(p) \/ PhaseOneDone(p) \/ PhaseTwoBegun(p) \/ Decided(p) \/ AgentStarted(p)
+                            \/ RecordShown(p)
                             \/ \E d \in Storages : \/ BallotRound(p, d) \/ WriteHangs(p, d)
                                                    \/ \E q \in Hosts : BallotsRead(p, d, q)
 Spec == Init /\ [][Next]_vars

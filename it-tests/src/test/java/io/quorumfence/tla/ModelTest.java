@@ -151,6 +151,7 @@ class ModelTest {
                 arguments("RegisterOneStorage", Set.of("CarriesDecided"), "FreshAnswer"),
                 arguments("RegisterOneStorage", Set.of("PhaseOneFirst"), "Agreement"),
                 arguments("RegisterOneStorage", Set.of("AdoptAccepted"), "Agreement"),
+                arguments("RegisterOneStorage", Set.of("ShownIsDecided"), "Agreement"),
                 arguments("StandInOneHost", Set.of("LockBeforeUptime"), "PromiseIsKept"),
                 arguments("StandInOneHost", Set.of("BriefBeforePromise"), "PromiseIsKept"),
                 arguments("StandInOneHost", Set.of("LookAfterArrival"), "PromiseIsKept"),

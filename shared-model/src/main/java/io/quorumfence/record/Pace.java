@@ -37,6 +37,14 @@ final class Pace {
         roundNs = ns;
     }
 
+    /** Nothing is due during this work. */
+    void gather(Runnable work) {
+        long dueNs = retryAtNs;
+        retryAtNs = Long.MAX_VALUE;
+        work.run();
+        retryAtNs = dueNs;
+    }
+
     boolean isDue(long nowNs) {
         return nowNs >= retryAtNs;
     }

@@ -118,6 +118,21 @@ final class Proposer {
         }
     }
 
+    /** Runs phase 1 without a change, unless the next change needs none or would have to read first. */
+    void prepare() {
+        if (mode == Mode.IDLE
+                && requests.isEmpty()
+                && mayWriteFirst
+                && undisturbed
+                && isCurrent()
+                && !own.isPrepared()) {
+            beginPass();
+            undisturbed = false;
+            own.enterAboveAnyPrepared();
+            phaseOne(null);
+        }
+    }
+
     /** Takes in the blocks of one storage; true when that decided a version. */
     boolean answered(StorageId storage, List<BallotBlock> blocks, long nowNs) {
         poll.add(storage, blocks);

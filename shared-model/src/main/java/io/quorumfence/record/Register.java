@@ -125,6 +125,17 @@ public final class Register {
         proposer.startIfIdle(nowNs);
     }
 
+    /** No pass begins before this work has submitted all its changes. */
+    public void together(Runnable submits, long nowNs) {
+        proposer.pace.gather(submits);
+        proposer.startIfIdle(nowNs);
+    }
+
+    /** Prepares a ballot for a change that is expected, which then needs only phase 2. Nothing answers this. */
+    public void prepare() {
+        proposer.prepare();
+    }
+
     /** Replaces the joins of other hosts that this host adds to its own changes. */
     public void includeJoins(List<PeerMessage.JoinRequest> requests) {
         proposer.requests.includeJoins(requests);

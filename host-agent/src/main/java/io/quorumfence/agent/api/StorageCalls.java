@@ -11,16 +11,13 @@ import io.quorumfence.wire.RecordImage;
 import io.quorumfence.wire.api.PeerMessages;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The two requests by which a host's own tools take its agent through a change of the quorum storages. Any thread. */
 public final class StorageCalls {
     public static final String CLOSE_PATH = "/v1/storages/close";
-    public static final String RECORD_PATH = "/v1/storages/record";
-
-    private static final UUID NO_BOOT = new UUID(0, 0);
+    public static final String RECORD_PATH = PeerJson.RECORD_PATH;
 
     private StorageCalls() {}
 
@@ -30,7 +27,7 @@ public final class StorageCalls {
     }
 
     public static JsonObject record(CellRecord record) {
-        return PeerJson.write(new PeerMessages.ShowRecord(PeerJson.VERSION, RecordImage.write(record, NO_BOOT)));
+        return PeerJson.write(PeerJson.shown(record));
     }
 
     static Waiting.Question question(String path, JsonObject body) throws MalformedJson {
@@ -54,7 +51,7 @@ public final class StorageCalls {
 
     private static Waiting.Question showing(JsonObject body) throws MalformedJson {
         String image = PeerJson.read(body, PeerMessages.ShowRecord.class).record();
-        CellRecord record = RecordImage.read(image, NO_BOOT)
+        CellRecord record = RecordImage.read(image, PeerJson.NO_BOOT)
                 .orElseThrow(() -> new MalformedJson("field 'record' must be a cell record"));
         return id -> new RequestObservation.RecordShown(id, record);
     }

@@ -4,6 +4,7 @@ import io.quorumfence.agent.fencing.ReplyRouter;
 import io.quorumfence.agent.peer.MalformedJson;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.wire.api.AgentResponses;
@@ -77,6 +78,9 @@ final class Waiting {
             BiConsumer<Integer, Answer> beside) {
         AgentResponses.Result[] results = new AgentResponses.Result[questions.size()];
         int[] open = {questions.size()};
+        if (questions.size() > 1) {
+            inbox.accept(new LocalObservation.GrantsAnnounced(questions.size()));
+        }
         for (int i = 0; i < questions.size(); i++) {
             int place = i;
             ask(request.normalizedPath(), deadline, questions.get(i), rendering, answer -> {

@@ -502,6 +502,8 @@ public final class AgentProcess {
             calls.ask(c);
         } else if (command instanceof PeerCommand.AskShell c) {
             calls.ask(c);
+        } else if (command instanceof PeerCommand.ShowRecord c) {
+            calls.show(c);
         } else if (command instanceof PeerCommand.AskStorage c) {
             calls.ask(c);
         }

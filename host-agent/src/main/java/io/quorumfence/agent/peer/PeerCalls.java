@@ -95,6 +95,16 @@ public final class PeerCalls implements Deployable {
         onLoop(Question.of(command));
     }
 
+    /** Ends in no observation. */
+    public void show(PeerCommand.ShowRecord command) {
+        Context own = context;
+        if (own != null) {
+            own.runOnContext(ignored -> Objects.requireNonNull(client)
+                    .post(command.peer(), PeerJson.RECORD_PATH, PeerJson.shown(command.record()), settings.deadline())
+                    .onComplete(any -> {}));
+        }
+    }
+
     private void onLoop(Question question) {
         Context own = context;
         if (own == null) {

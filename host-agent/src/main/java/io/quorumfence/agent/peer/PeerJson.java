@@ -1,9 +1,12 @@
 package io.quorumfence.agent.peer;
 
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.RecordImage;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.PeerMessages;
 import io.vertx.core.json.JsonObject;
+import java.util.UUID;
 
 /** The paths and the JSON of the questions between agents, used by both ends. Pure; any thread. */
 public final class PeerJson {
@@ -18,6 +21,9 @@ public final class PeerJson {
 
     public static final String SHELL_PATH = "/v1/peer/shell";
     public static final String STORAGE_PATH = "/v1/peer/storage";
+    public static final String RECORD_PATH = "/v1/storages/record";
+    /** A record that is shown is written for no particular boot. */
+    public static final UUID NO_BOOT = new UUID(0, 0);
 
     private PeerJson() {}
 
@@ -25,6 +31,10 @@ public final class PeerJson {
     public static long version(JsonObject json) throws MalformedJson {
         return read(JsonObject.of("v", json.getValue("v")), PeerMessages.Versioned.class)
                 .v();
+    }
+
+    public static PeerMessages.ShowRecord shown(CellRecord record) {
+        return new PeerMessages.ShowRecord(VERSION, RecordImage.write(record, NO_BOOT));
     }
 
     public static JsonObject write(Record message) {

@@ -126,6 +126,7 @@ class AgentApiTest {
         assertThat(bench.post("prometheus", "/v1/permits/batch", new JsonObject())
                         .status())
                 .isEqualTo(403);
+        assertThat(bench.announcedGrants()).isGreaterThan(1);
     }
 
     @Test

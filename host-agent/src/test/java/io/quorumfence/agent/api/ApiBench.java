@@ -3,6 +3,7 @@ package io.quorumfence.agent.api;
 import io.quorumfence.agent.fencing.ReplyRouter;
 import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.testkit.Ports;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -42,6 +44,7 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
     private Duration deadline = Duration.ofMinutes(1);
 
     private final BlockingQueue<RequestObservation> requests = new LinkedBlockingQueue<>();
+    private final AtomicInteger announced = new AtomicInteger();
     private final Map<String, WebClient> clients = new HashMap<>();
     private volatile Consumer<RequestObservation> core = ignored -> {};
 
@@ -200,7 +203,15 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
         return made;
     }
 
+    int announcedGrants() {
+        return announced.get();
+    }
+
     private void inbox(Observation observation) {
+        if (observation instanceof LocalObservation.GrantsAnnounced grants) {
+            announced.addAndGet(grants.count());
+            return;
+        }
         RequestObservation request = (RequestObservation) observation;
         requests.add(request);
         core.accept(request);

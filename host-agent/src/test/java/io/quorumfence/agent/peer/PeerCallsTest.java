@@ -183,6 +183,14 @@ class PeerCallsTest {
     }
 
     @Test
+    void aDecidedRecordReachesAPeer() throws Exception {
+        agent("h2", MANAGEMENT, asked -> new ReplyCommand.ReplyRecord(asked.reply(), 1));
+        CellRecord record = LargeRecord.of(3);
+        calls(PATIENT).show(new PeerCommand.ShowRecord(H2, record));
+        assertThat(taken(atH2)).isEqualTo(new RequestObservation.RecordShown(new ReplyId(1), record));
+    }
+
+    @Test
     void aPeerSaysWhetherItCanUseAStorage() throws Exception {
         agent("h2", MANAGEMENT, asked -> new ReplyCommand.ReplyStorage(asked.reply(), true));
         StorageId storage = new StorageId("s1");

@@ -60,7 +60,10 @@ final class ClaimMutants {
 
     private static Mutant storageNotAsked() {
         return Mutant.of("storage-not-asked", "I5")
-                .core("FailureDetector.java", "                && storageAge(host, incarnation, nowNs) >= limit\n", "")
+                .core(
+                        "FailureDetector.java",
+                        "&& (storageAge(host, incarnation, nowNs) >= limit || isBeatOverdue(host, incarnation))",
+                        "")
                 .shownBy("ONEMAIL");
     }
 

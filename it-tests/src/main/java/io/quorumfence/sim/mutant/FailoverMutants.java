@@ -15,7 +15,7 @@ final class FailoverMutants {
                         .core("Declaration.java", " && !isLockStuck(nowNs)", "")
                         .shownBy("lock-is-stuck"),
                 Mutant.of("record-starves-the-lease", "I5")
-                        .core("Beats.java", "return renewedByPeers ||", "return nowNs > 0 ||")
+                        .core("Beats.java", "return isRenewedByPeers(s, nowNs) ||", "return nowNs > 0 ||")
                         .shownBy("slow-lease-comes-first"),
                 Mutant.of("beat-has-no-request-to-spare", "I5")
                         .core("Beats.java", "worker.slowRoundNs() / 3", "0")

@@ -8,6 +8,21 @@ final class PowerLossMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of("no-ballot-is-prepared", "I7")
+                        .core("Declaration.java", "s.replica.prepare();", "")
+                        .shownBy("loss-few-rounds"),
+                Mutant.of("beats-delay-the-failover", "I7")
+                        .core("FailoverHaste.java", "!worker.mayMakeWay(nowNs) ||", "nowNs > 0 ||")
+                        .shownBy("loss-few-rounds"),
+                Mutant.of("a-beat-is-overdue-at-once", "16")
+                        .core(
+                                "FailureDetector.java",
+                                "overdue && storageAge(host, incarnation, worker.beatsReadNs()) >= limitNs / 2",
+                                "worker.slowRoundNs() > 0")
+                        .shownBy("off-but-beats"),
+                Mutant.of("a-batch-takes-many-changes", "I7")
+                        .core("DirectGrants.java", "if (gathering(nowNs).isEmpty()) {", "if (nowNs > 0) {")
+                        .shownBy("loss-batch"),
                 Mutant.of("second-status-at-once", "9")
                         .core("OffStatuses.java", "return firstNs + flightNs;", "return firstNs;")
                         .shownBy("loss-last-writes"),

@@ -183,8 +183,8 @@ final class RecordMutants {
         return Mutant.of("phase-one-skipped", "7")
                 .shared(
                         "record/Proposer.java",
-                        "own.enterAboveAnyPrepared();",
-                        "own.enterAboveAnyPrepared(); if (nowNs >= 0) { accept(next.get()); return; }")
+                        "} else if (own.isPrepared()) {",
+                        "} else if (nowNs >= 0) { if (!own.isPrepared()) { own.enterAboveAnyPrepared(); }")
                 .shownBy("UNREAD");
     }
 

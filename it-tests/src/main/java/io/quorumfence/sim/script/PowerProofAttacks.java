@@ -4,6 +4,11 @@ import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FencingMethod;
 import io.quorumfence.model.Proof;
+import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.observation.RequestObservation.GrantAsked;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.PermitBasis;
 import io.quorumfence.sim.schedule.GuideSettings;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
@@ -11,6 +16,7 @@ import io.quorumfence.sim.world.SimOperators;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** h1 fails in an installed cell with BMCs, beside absent peers, a hold, or the power intent of an absent peer. */
@@ -26,6 +32,9 @@ final class PowerProofAttacks {
         return List.of(
                 attack("off-alone", "h1 loses its power", 3, cell -> lose(cell, 1, FAST_MS)),
                 attack("loss-one-change", "the same on slow storage", 3, PowerProofAttacks::oneChange),
+                attack("loss-few-rounds", "nothing else delays proof and permit", 3, PowerProofAttacks::fewRounds),
+                attack("off-but-beats", "the BMC is wrong, and only slow storage is left", 4, PowerProofAttacks::beats),
+                attack("loss-batch", "90 permits are asked for at once", 3, PowerProofAttacks::batch),
                 attack("off-two-of-three", "two hosts lose their power", 3, cell -> lose(cell, 2, FAST_MS)),
                 attack("off-three-of-five", "both survivors are unfit", 5, cell -> lose(cell, 3, FAST_MS)),
                 attack("off-five-of-six", "all that would ask h1's BMC die too", 6, cell -> lose(cell, 5, 2 * FAST_MS)),
@@ -77,6 +86,60 @@ final class PowerProofAttacks {
         DefaultCell.mustBeProven(stage, 1, 9_000);
         stage.must(stage.record().version() == version + 1, "I7", "claim and proof took more than one change");
         cell.mustMove(1, 6_000); // the destination may first have to finish its own attempt to claim h1
+    }
+
+    /** A round takes 750 ms. The proof needs one, and the permit two. */
+    private static void fewRounds(InstalledCell cell) {
+        Stage stage = cell.stage;
+        SlowStorageAttacks.slowDown(stage, 250);
+        stage.powerOff(1);
+        stage.must(
+                stage.await(6_000, () -> stage.isSuspectedBy(1, 2) && stage.isSuspectedBy(1, 3)), "I7", "no suspicion");
+        DefaultCell.mustBeProven(stage, 1, 1_400);
+        cell.mustMove(1, 2_400);
+    }
+
+    /** h1's entry names the BMC of h4, which is off. */
+    private static void beats(InstalledCell cell) {
+        cell.stage.powerOff(4);
+        cell.mustMove(4, FAST_MS);
+        SlowStorageAttacks.slowDown(cell.stage, 250);
+        cell.stage.cell.power.wired.put(cell.h(1).id, cell.h(4).id);
+        cell.stage.cell.power.isChecked = false;
+        cell.stage.part(1, 2, 1);
+        cell.stage.part(1, 3, 1);
+        cell.mustKeepVms(120_000, 1, 2, 3);
+        cell.stage.must(cell.stage.claimOn(1).isEmpty(), "I5", "h1 was claimed although it beats");
+    }
+
+    /** h2 has just decided a permit, so it needs no phase 1 during which the requests could gather. */
+    private static void batch(InstalledCell cell) {
+        Stage stage = cell.stage;
+        stage.powerOff(1);
+        cell.mustMove(1, 9_000);
+        cell.run(1_000);
+        PermitBasis proof =
+                new PermitBasis.ProvenClaim(stage.claimOn(1).orElseThrow().token());
+        IntFunction<GrantAsked> grant = i -> new GrantAsked(
+                new ReplyId(-i),
+                "qf-recovery:c9:" + i + ":d",
+                DefaultCell.vmOf(i),
+                cell.h(1).id,
+                cell.h(2).id,
+                proof,
+                120_000);
+        cell.h(2).agent.offer(grant.apply(99));
+        cell.run(500);
+        CellRecord before = stage.record();
+        cell.h(2).agent.offer(new LocalObservation.GrantsAnnounced(90));
+        for (int i = 100; i < 190; i++) {
+            cell.h(2).agent.offer(grant.apply(i));
+            cell.run(1);
+        }
+        cell.run(100);
+        long permits = stage.record().nextNumber() - before.nextNumber();
+        long changes = stage.record().version() - before.version();
+        stage.must(permits == 90 && changes == 1, "I7", permits + " permits took " + changes + " changes");
     }
 
     private static void agentAway(InstalledCell cell) {

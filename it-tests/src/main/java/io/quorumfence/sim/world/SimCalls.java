@@ -62,6 +62,10 @@ public final class SimCalls {
                         : new PeerObservation.PeerCallFailed(c.peer(), c.work(), "refused"));
     }
 
+    void show(SimHost asker, PeerCommand.ShowRecord c) {
+        call(asker.index, cell.host(c.peer()), id -> new RequestObservation.RecordShown(id, c.record()), any -> {});
+    }
+
     void ask(SimHost asker, PeerCommand.AskShell c) {
         Consumer<Observation> deliver = deliver(asker);
         // A copy that was stuck on the way: whoever gets it has to see how old it is.

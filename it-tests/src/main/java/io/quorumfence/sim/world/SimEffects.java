@@ -88,6 +88,8 @@ public final class SimEffects {
             cell.calls.ask(host, c);
         } else if (command instanceof PeerCommand.AskShell c) {
             cell.calls.ask(host, c);
+        } else if (command instanceof PeerCommand.ShowRecord c) {
+            cell.calls.show(host, c);
         } else if (command instanceof PeerCommand.AskStorage c) {
             cell.calls.ask(host, c);
         }

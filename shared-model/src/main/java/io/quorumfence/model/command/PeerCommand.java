@@ -38,6 +38,9 @@ public sealed interface PeerCommand extends Command {
     /** Asked over HTTP on any network; answered by OpinionGiven or PeerCallFailed with the same work. */
     record AskOpinion(HostId peer, long work, HostId suspect, Incarnation life) implements PeerCommand {}
 
+    /** Sends a decided record over HTTP, once and unanswered. A peer that misses it reads it from the storages. */
+    record ShowRecord(HostId peer, CellRecord record) implements PeerCommand {}
+
     /** Asked over HTTP on any network; answered by StorageSaid or PeerCallFailed with the same work. */
     record AskStorage(HostId peer, long work, StorageId storage) implements PeerCommand {}
 

@@ -18,6 +18,9 @@ public sealed interface LocalObservation extends Observation {
     /** Time has passed; carries nothing. */
     record Ticked() implements LocalObservation {}
 
+    /** So many requests for permits follow at once, and shall go into one change of the cell record. */
+    record GrantsAnnounced(int count) implements LocalObservation {}
+
     /** In journals of agents that lengthened their lease for a restart. The core ignores it. */
     record Leaving() implements LocalObservation {}
 

@@ -24,6 +24,8 @@ final class LocalDesk {
             if (s.inventory.published().complete()) {
                 s.alerting.libvirtAnswered(nowNs);
             }
+        } else if (observation instanceof LocalObservation.GrantsAnnounced announced) {
+            s.permits.grantsAnnounced(announced.count(), nowNs);
         } else if (observation instanceof LocalObservation.VmReleased released) {
             s.permits.vmReleased(released, out);
         } else if (observation instanceof LocalObservation.DiskLost lost) {

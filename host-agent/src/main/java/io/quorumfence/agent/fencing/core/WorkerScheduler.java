@@ -33,14 +33,21 @@ final class WorkerScheduler {
         boolean owed =
                 s.lease.isBeatOwed(worker) || s.pill.isBeatOwed(worker, nowNs) || s.disks.isBeatOwed(worker, nowNs);
         boolean beatDue = mayWrite && s.local.isShown() && (nowNs >= worker.nextBeatNs() || owed);
-        boolean beatFirst = beatDue && !(worker.mayPostponeBeat(owed) && s.lease.mayBeatWait(worker, nowNs));
+        FailoverHaste haste = owed ? FailoverHaste.NONE : FailoverHaste.of(s, worker, nowNs);
+        boolean beatFirst = beatDue
+                && haste == FailoverHaste.NONE
+                && !(worker.mayPostponeBeat(owed) && s.lease.mayBeatWait(worker, nowNs));
         if (!beatFirst
                 && ((mayWrite && s.fencing.useWorker(worker, nowNs, out))
                         || s.ballots.useWorker(worker, mayWrite, nowNs, out)
                         || (mayWrite && s.storageChange.useWorker(worker, nowNs, out)))) {
             return;
         }
-        if (beatDue) {
+        if (haste == FailoverHaste.READ_BEATS) {
+            s.workers.scan(worker, nowNs, out);
+        } else if (haste == FailoverHaste.STAY_FREE) {
+            return;
+        } else if (beatDue) {
             s.lease.writeBeat(worker, s.pill.prepareBeat(worker), nowNs, out);
         } else {
             s.workers.scanIfDue(worker, nowNs, out);

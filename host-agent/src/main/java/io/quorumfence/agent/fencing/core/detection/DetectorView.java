@@ -11,6 +11,15 @@ import org.jspecify.annotations.Nullable;
 public interface DetectorView {
     boolean isSuspected(HostId host);
 
+    /** Whether the host is no suspect yet, but has been silent everywhere for half of the time. */
+    boolean isNearlySuspected(HostId host, long nowNs);
+
+    /**
+     * Whether reads on a majority of slow storages have ended a suspicion time after the host's last beat began, and
+     * show no later one. Slow storage delivers a beat late, and that delay then does not put off the suspicion.
+     */
+    boolean isBeatOverdue(HostId host, Incarnation incarnation);
+
     /** In the order in which they were suspected. */
     Set<HostId> suspects();
 

@@ -93,6 +93,24 @@ public final class FailureDetector implements DetectorView {
                 .filter(worker -> worker.slowRoundNs() == 0
                         || storageAge(entry.host(), entry.incarnation(), worker.beatsReadNs()) >= limitNs)
                 .count();
+        return silent >= Quorum.majority(workers.size()) || isBeatOverdue(entry.host(), entry.incarnation());
+    }
+
+    @Override
+    public boolean isBeatOverdue(HostId host, Incarnation incarnation) {
+        long begunNs = replica.watchedSinceNs(host);
+        for (WorkerState worker : workers.all()) {
+            Sighting sighting = worker.sighting(host);
+            begunNs = Math.max(begunNs, sighting == null ? Timing.NEVER : sighting.renewedBeforeNs(incarnation));
+        }
+        long limitNs = suspectNs(host);
+        int silent = 0;
+        for (WorkerState worker : workers.all()) {
+            long landingNs = Math.max(0, worker.slowRoundNs() - timing.beatNs());
+            boolean overdue = worker.slowRoundNs() > 0 && worker.beatsReadNs() - begunNs >= limitNs + landingNs;
+            // A beat that has hung for long is still a sign of life when it arrives.
+            silent += overdue && storageAge(host, incarnation, worker.beatsReadNs()) >= limitNs / 2 ? 1 : 0;
+        }
         return silent >= Quorum.majority(workers.size());
     }
 
@@ -167,7 +185,7 @@ public final class FailureDetector implements DetectorView {
         // A host whose suspicion was cleared has the whole time again: what cleared it may be longer terms in a request
         // that a claim let nobody acknowledge, and then the next moment is silent too.
         return silentNs >= limit
-                && storageAge(host, incarnation, nowNs) >= limit
+                && (storageAge(host, incarnation, nowNs) >= limit || isBeatOverdue(host, incarnation))
                 && nowNs - clearedNs.getOrDefault(host, Timing.NEVER) >= limit;
     }
 
@@ -308,6 +326,18 @@ public final class FailureDetector implements DetectorView {
     @Override
     public boolean isSuspected(HostId host) {
         return suspectedNs.containsKey(host);
+    }
+
+    @Override
+    public boolean isNearlySuspected(HostId host, long nowNs) {
+        long limitNs = suspectNs(host) / 2;
+        return !isSuspected(host)
+                && networkAge(host, nowNs) >= limitNs
+                && replica.known()
+                        .flatMap(record -> record.host(host).filter(entry -> !record.isOver(entry)))
+                        .filter(entry -> storageAge(host, entry.incarnation(), nowNs) >= limitNs)
+                        .isPresent()
+                && seesWell(host, nowNs);
     }
 
     @Override

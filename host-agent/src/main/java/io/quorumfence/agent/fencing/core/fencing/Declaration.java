@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * suspect's lease. Mail and promises cut off both ways to renew a lease, the storages and the network. Only then does
  * the {@link Ladder} try the fencing methods.
  *
+ * <p>On slow storage it takes the lock shortly before the suspicion if the fence device reports off, and prepares a
+ * ballot. Claim and proof then take one storage round.
+ *
  * <p>A sign of life before the proof withdraws the claim, which has then cost the host nothing.
  */
 final class Declaration {
@@ -48,6 +51,7 @@ final class Declaration {
     private static final long OPINION_WAIT_NS = 1_800 * Timing.MILLI;
 
     private static final long LOCK_WAIT_NS = 600 * Timing.MILLI;
+    private static final long ASK_AGAIN_NS = 100 * Timing.MILLI;
 
     final FenceWork work;
     final Promises promises;
@@ -83,6 +87,9 @@ final class Declaration {
     }
 
     void advance(long nowNs, Out out) {
+        if (work.stage == FenceWork.Stage.LOCK && s.detector.isNearlySuspected(work.suspect, nowNs) && isAhead(nowNs)) {
+            return;
+        }
         work.wasSeen |= !s.detector.isSuspected(work.suspect);
         if (ladder.tryEarly(nowNs, out)) {
             return;
@@ -98,8 +105,8 @@ final class Declaration {
         renewLock(nowNs, out);
         switch (work.stage) {
             case LOCK -> {
-                if (nowNs - work.sinceNs >= LOCK_WAIT_NS) {
-                    lockAnswered(LockAnswer.UNAVAILABLE, nowNs, out);
+                if (nowNs - work.sinceNs >= (locked ? ASK_AGAIN_NS : LOCK_WAIT_NS)) {
+                    askOpinions(nowNs, out);
                 }
             }
             case OPINIONS -> weighOpinions(nowNs, out);
@@ -122,6 +129,24 @@ final class Declaration {
         }
         locked = answer == LockAnswer.ACQUIRED;
         lockedNs = nowNs;
+        if (locked && isAhead(nowNs)) {
+            s.replica.prepare();
+        }
+        askOpinions(nowNs, out);
+    }
+
+    /** Whether the proof by power is in sight, and each storage round that it takes would delay the failover. */
+    private boolean isAhead(long nowNs) {
+        return s.workers.slowRoundNs() > 0 && known.devices.reportedOffLately(work.suspect, work.incarnation, nowNs);
+    }
+
+    /** A second status that is about to come is awaited, because a proof after the claim takes a change of its own. */
+    private void askOpinions(long nowNs, Out out) {
+        if (isAhead(nowNs)
+                && (!s.detector.isSuspected(work.suspect)
+                        || known.devices.isProofImminent(work.suspect, work.incarnation, nowNs))) {
+            return;
+        }
         work.enter(FenceWork.Stage.OPINIONS, nowNs);
         for (HostId peer : s.others(work.suspect)) {
             if (!StandInVotes.ask(s, work, peer, nowNs, out)) {
@@ -187,7 +212,13 @@ final class Declaration {
     private void weighOpinions(long nowNs, Out out) {
         if (opinions.containsValue(Opinion.SEEN)) {
             known.leases.seenByPeer(work.suspect, nowNs);
-            end(CellRefusal.SEEN_BY_PEER.code(), "a peer still sees it", nowNs, out);
+            if (mayPeerLag(nowNs)) {
+                opinions.clear();
+                answered.clear();
+                work.enter(FenceWork.Stage.LOCK, nowNs);
+            } else {
+                end(CellRefusal.SEEN_BY_PEER.code(), "a peer still sees it", nowNs, out);
+            }
             known.confirmations.drop(work.suspect, CellRefusal.HOST_SEEN.code(), "another host sees it", out);
             return;
         }
@@ -208,6 +239,12 @@ final class Declaration {
             return;
         }
         claim(nowNs, out);
+    }
+
+    /** A peer may have read the last beat a round later. This host then keeps lock and ballot, and asks all again. */
+    private boolean mayPeerLag(long nowNs) {
+        Long sinceNs = s.detector.suspectedSinceNs(work.suspect);
+        return locked && isAhead(nowNs) && sinceNs != null && nowNs - sinceNs < 2 * s.workers.slowRoundNs();
     }
 
     // --- step 3: the claim

@@ -51,9 +51,28 @@ final class Declarations {
                 maybeBegin(suspect, nowNs, out);
             }
         }
+        if (s.workers.slowRoundNs() > 0) {
+            known.devices.reportedOff().keySet().stream().sorted().forEach(host -> beginAhead(host, nowNs, out));
+        }
         if (!bySuspect.isEmpty()) {
             bySuspect.values().forEach(declaration -> declaration.advance(nowNs, out));
             bySuspect.values().removeIf(Declaration::hasEnded);
+        }
+    }
+
+    /** A host that is reported off is about to be claimed. The lock says who prepares a ballot for that meanwhile. */
+    private void beginAhead(HostId host, long nowNs, Out out) {
+        if (bySuspect.containsKey(host) || !s.detector.isNearlySuspected(host, nowNs)) {
+            return;
+        }
+        CellRecord record = s.record().orElseThrow();
+        Incarnation incarnation = record.host(host).orElseThrow().incarnation();
+        if (known.devices.reportedOffLately(host, incarnation, nowNs)
+                && record.standingClaimOn(host, incarnation).isEmpty()
+                && !known.leases.isOnHold(host, incarnation, nowNs)
+                && known.witnesses.unfit(host, nowNs).isEmpty()
+                && !known.witnesses.abstains(host)) {
+            maybeBegin(host, nowNs, out);
         }
     }
 

@@ -291,6 +291,15 @@ final class FenceDevices {
                 .map(row -> new Proof(FencingMethod.POWER, ProofLevel.HOST_GONE, row.evidence()));
     }
 
+    /** Whether only the second status is missing, and is due within a storage round of now. */
+    boolean isProofImminent(HostId host, Incarnation incarnation, long nowNs) {
+        long gapNs = trust.statusGapNs(host);
+        return recentRow(host, incarnation, nowNs)
+                .filter(row -> row.spanNs() < gapNs)
+                .filter(row -> Math.abs(row.firstNs() + gapNs - nowNs) < s.workers.slowRoundNs())
+                .isPresent();
+    }
+
     /** A device that may have restarted proves nothing under a claim until the suspect has had to stop its VMs. */
     boolean isDoubtful(HostId host, Incarnation incarnation, long nowNs) {
         return trust.mayHaveRestarted(host) && !leases.isOver(host, incarnation, List.of(), nowNs);

@@ -6,11 +6,13 @@ import io.quorumfence.agent.fencing.core.storage.Sighting;
 import io.quorumfence.agent.fencing.core.storage.WorkerState;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
@@ -139,6 +141,20 @@ public final class Fencing implements FencingView {
 
     public void answered(FenceRequest why, RegisterOutcome outcome, long nowNs, Out out) {
         outcomes.answered(why, outcome, nowNs, out);
+        if (why instanceof FenceRequest.ProofWanted wanted) {
+            showProof(wanted.suspect(), outcome, out);
+        } else if (why instanceof FenceRequest.ProvenClaimWanted wanted) {
+            showProof(wanted.suspect(), outcome, out);
+        }
+    }
+
+    /** A destination needs the proof for its permits, and would read it from slow storage two rounds later. */
+    private void showProof(HostId suspect, RegisterOutcome outcome, Out out) {
+        if (s.workers.slowRoundNs() > 0 && outcome instanceof RegisterOutcome.Decided decided) {
+            for (HostId peer : s.others(suspect)) {
+                out.command(new PeerCommand.ShowRecord(peer, decided.record()));
+            }
+        }
     }
 
     public void recordApplied(CellRecord record, Out out) {
@@ -200,6 +216,15 @@ public final class Fencing implements FencingView {
     /** By member: when the last query was asked that found it off for this host's lease (rule 30). */
     public Map<HostId, Long> peersOffNs() {
         return known.offPeers.offNs();
+    }
+
+    /** The hosts that are not proven yet, but that a trusted fence device has reported off just now. */
+    public List<HostId> aboutToBeProven(long nowNs) {
+        return s.record().stream()
+                .flatMap(record -> record.hosts().values().stream().filter(entry -> !record.isOver(entry)))
+                .filter(entry -> known.devices.reportedOffLately(entry.host(), entry.incarnation(), nowNs))
+                .map(HostEntry::host)
+                .toList();
     }
 
     public boolean distrustsDeviceOf(HostId host) {

@@ -51,14 +51,17 @@ final class Beats {
         return s.record().isEmpty() || StorageList.of(s.record().get()).isOpenOn(s.config.storageIds());
     }
 
+    static boolean isRenewedByPeers(LeaseState s, long nowNs) {
+        return nowNs - s.renewals.networkNs <= 2 * s.timing.beatNs();
+    }
+
     /** No beat waits when the lease would not survive that. */
     static boolean mayWait(LeaseState s, WorkerState worker, long nowNs) {
-        boolean renewedByPeers = nowNs - s.renewals.networkNs <= 2 * s.timing.beatNs();
         boolean beatRenews = s.leaseLives(nowNs) && !isHeld(s);
         // A beat may take one request more than the three of a record operation.
         long spareNs = Math.max(s.timing.scanNs(), worker.slowRoundNs() / 3);
         long beatEndNs = nowNs + worker.twoWritesNs() + spareNs;
-        return renewedByPeers || !beatRenews || beatEndNs < s.leaseEndNs();
+        return isRenewedByPeers(s, nowNs) || !beatRenews || beatEndNs < s.leaseEndNs();
     }
 
     /**

@@ -141,6 +141,10 @@ public final class Lease implements LeaseView {
         return worker.wasHeld() && s.local.isJoined() && !Beats.isHeld(s, worker);
     }
 
+    public boolean isRenewedByPeers(long nowNs) {
+        return Beats.isRenewedByPeers(s, nowNs);
+    }
+
     public boolean mayBeatWait(WorkerState worker, long nowNs) {
         return Beats.mayWait(s, worker, nowNs);
     }

@@ -12,6 +12,7 @@ import io.quorumfence.record.RecordChange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Speeds up automatic recovery: this host grants itself a permit and redeems it in one change of the cell record. That
@@ -25,6 +26,11 @@ final class DirectGrants {
     /** The time in which a list is made. */
     private static final long LIST_NS = 1_500 * Timing.MILLI;
 
+    /** A request of a batch may be malformed, or held up elsewhere. */
+    private static final long BATCH_NS = 250 * Timing.MILLI;
+
+    private record Batch(int missing, long untilNs) {}
+
     private record Wait(GrantAsked asked, long sinceNs, boolean deciding) {}
 
     private final PermitContext agent;
@@ -32,6 +38,7 @@ final class DirectGrants {
     private final GrantRules rules;
 
     private final Map<ReplyId, Wait> waits = new LinkedHashMap<>();
+    private Optional<Batch> batch = Optional.empty();
 
     DirectGrants(PermitContext agent, LocalPermits permits, GrantRules rules) {
         this.agent = agent;
@@ -47,11 +54,23 @@ final class DirectGrants {
         return waits.values().stream().anyMatch(wait -> isDirect(wait.asked()));
     }
 
+    /** A prepared ballot would take the first request alone, so all of them wait for the last. */
+    void announced(int count, long nowNs) {
+        batch = Optional.of(gathering(nowNs)
+                .map(open -> new Batch(open.missing + count, open.untilNs))
+                .orElse(new Batch(count, nowNs + BATCH_NS)));
+    }
+
+    private Optional<Batch> gathering(long nowNs) {
+        return batch.filter(open -> open.missing > 0 && nowNs < open.untilNs);
+    }
+
     void asked(GrantAsked asked, long nowNs, Out out) {
+        batch = gathering(nowNs).map(open -> new Batch(open.missing - 1, open.untilNs));
         if (rules.awaitsList(asked, nowNs)) {
             waits.put(asked.reply(), new Wait(asked, nowNs, false));
             out.command(new LocalCommand.ListVms(agent.nextId()));
-        } else if (!isDirect(asked)) {
+        } else if (batch.isEmpty() && !isDirect(asked)) {
             rules.asked(asked, nowNs, out);
         } else if (rules.passes(asked, nowNs, out)) {
             waits.put(asked.reply(), new Wait(asked, nowNs, false));
@@ -65,10 +84,10 @@ final class DirectGrants {
     }
 
     void progress(long nowNs, Out out) {
-        for (Wait wait : List.copyOf(waits.values())) {
-            if (!wait.deciding()) {
-                submit(wait, nowNs, out);
-            }
+        if (gathering(nowNs).isEmpty()) {
+            List<Wait> due =
+                    waits.values().stream().filter(wait -> !wait.deciding()).toList();
+            agent.replica.together(() -> due.forEach(wait -> submit(wait, nowNs, out)), nowNs);
         }
     }
 

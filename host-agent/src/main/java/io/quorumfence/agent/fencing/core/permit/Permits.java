@@ -121,6 +121,10 @@ public final class Permits implements PermitsView {
         }
     }
 
+    public void grantsAnnounced(int count, long nowNs) {
+        grants.announced(count, nowNs);
+    }
+
     // --- the record
 
     public void answered(PermitRequest why, RegisterOutcome outcome, long nowNs, Out out) {

@@ -12,6 +12,12 @@ public interface RecordClient extends RecordView {
     /** Proposes a change. The outcome is decided or refused. */
     void submit(RecordChange change, Pending why, long nowNs);
 
+    /** All changes that this work submits go into one version, if they fit. */
+    void together(Runnable submits, long nowNs);
+
+    /** Does that part of a decision now which needs no change, so that the next one takes a single storage round. */
+    void prepare();
+
     /** Replaces the joins of other hosts that go with this host's own changes. */
     void includeJoins(List<PeerMessage.JoinRequest> requests);
 

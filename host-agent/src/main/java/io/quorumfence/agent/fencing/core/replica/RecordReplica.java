@@ -269,6 +269,16 @@ public final class RecordReplica implements RecordClient {
     }
 
     @Override
+    public void together(Runnable submits, long nowNs) {
+        register.together(submits, nowNs);
+    }
+
+    @Override
+    public void prepare() {
+        register.prepare();
+    }
+
+    @Override
     public void read(Pending why, long nowNs) {
         long request = context.nextId();
         pending.put(request, why);

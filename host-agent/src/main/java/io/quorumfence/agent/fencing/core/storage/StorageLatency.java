@@ -11,6 +11,8 @@ final class StorageLatency {
     static final int BEAT_GAP_ROUNDS = OPS_BETWEEN_BEATS + 3;
     /** Until a reader has seen a writer's next beat, when both are busy with the record. */
     static final int SIGHTING_ROUNDS = 2 * (OPS_BETWEEN_BEATS + 1);
+    /** From the start of one beat to that of the next in a failover. Readers still see a beat in their time. */
+    static final int FAILOVER_ROUNDS = SIGHTING_ROUNDS;
     /** One record decision that has to wait for two others, with the beats between. */
     static final int DECISION_ROUNDS = 3 * (OPS_BETWEEN_BEATS + 1);
 

@@ -179,6 +179,11 @@ public final class WorkerState {
         return 2 * Math.max(slowRoundNs, lastWriteNs);
     }
 
+    /** Whether the next beat on this slow storage may still wait for a failover. */
+    public boolean mayMakeWay(long nowNs) {
+        return slowRoundNs > 0 && nowNs - cleanStartNs < StorageLatency.FAILOVER_ROUNDS * slowRoundNs;
+    }
+
     /**
      * On slow storage a beat is due most of the time, so mailbox and record operations get a fixed share of the worker.
      * A beat with news waits for one of them at most.

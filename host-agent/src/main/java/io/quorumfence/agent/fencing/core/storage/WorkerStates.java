@@ -151,14 +151,13 @@ public final class WorkerStates implements StorageView {
 
     public void scanIfDue(WorkerState worker, long nowNs, Out out) {
         if (nowNs >= worker.nextScanNs) {
-            worker.nextScanNs = nowNs + timing.scanNs();
-            run(
-                    worker,
-                    WorkerState.Purpose.SCAN,
-                    new StorageCommand.ScanBeats(worker.id, context.nextId()),
-                    nowNs,
-                    out);
+            scan(worker, nowNs, out);
         }
+    }
+
+    public void scan(WorkerState worker, long nowNs, Out out) {
+        worker.nextScanNs = nowNs + timing.scanNs();
+        run(worker, WorkerState.Purpose.SCAN, new StorageCommand.ScanBeats(worker.id, context.nextId()), nowNs, out);
     }
 
     /** Makes a beat due on every worker. */

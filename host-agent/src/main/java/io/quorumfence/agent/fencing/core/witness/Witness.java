@@ -115,8 +115,9 @@ public final class Witness {
             return Opinion.SEEN;
         }
         long limit = detector.suspectNs(suspect);
-        boolean watchedTooShort =
-                detector.networkAge(suspect, nowNs) < limit || detector.storageAge(suspect, incarnation, nowNs) < limit;
+        boolean watchedTooShort = detector.networkAge(suspect, nowNs) < limit
+                || (detector.storageAge(suspect, incarnation, nowNs) < limit
+                        && !detector.isBeatOverdue(suspect, incarnation));
         if (watchedTooShort) {
             return Opinion.UNFIT; // a young process has seen nothing yet, neither incarnation nor silence
         }
@@ -192,7 +193,7 @@ public final class Witness {
                 .map(worker -> worker.sighting(suspect))
                 .anyMatch(sighting ->
                         sighting != null && sighting.moved() && nowNs - sighting.seenNs(incarnation) < limit);
-        return heard || beats;
+        return heard || (beats && !detector.isBeatOverdue(suspect, incarnation));
     }
 
     /**
