@@ -31,7 +31,7 @@ final class HookMutants {
                         .shownBy("busy-list-failover"),
                 Mutant.of("a-start-hides-all-ends", "13")
                         .core("VmInventory.java", "undescribed.filter(vms -> vms.contains(vm))", "undescribed")
-                        .shownBy("busy-list-stop"),
+                        .shownBy("busy-list-undescribed"),
                 Mutant.of("an-undescribed-vm-ends", "13")
                         .core("VmEnds.java", "&& !agent.inventory.isUndescribed(permit.vm())", "")
                         .shownBy("busy-list-undescribed"),

@@ -34,24 +34,29 @@ final class BusyListAttacks {
                     BusyListAttacks busy = new BusyListAttacks(cell);
                     cell.h(2).vms.stop(DefaultCell.vmOf(2));
                     busy.keepStarting(12_000);
-                    cell.stage.must(!busy.isOwned(DefaultCell.vmOf(2)), "I7", "h2 still owns its stopped VM");
+                    cell.stage.must(!isOwned(cell, DefaultCell.vmOf(2)), "I7", "h2 still owns its stopped VM");
                 }),
                 InstalledCell.attack(
-                        "busy-list-undescribed", "a new VM ends before libvirt has told of it", 3, cell -> {
-                            VmId vm = DefaultCell.vmOf(FIRST_VM);
-                            cell.stage.cell.gated = false;
-                            cell.h(2).vms.libvirtHangs = true;
-                            cell.h(2).vms.start(vm, 0, 0);
-                            cell.run(10_000);
-                            cell.h(2).vms.crash(vm);
-                            cell.run(15_000);
-                            boolean isOwned =
-                                    !cell.stage.record().openPermits(vm).isEmpty();
-                            cell.stage.must(isOwned, "I8", "h2 gives up a VM whose last writes it cannot await");
-                        }));
+                        "busy-list-undescribed",
+                        "a new VM ends before libvirt has told of it",
+                        3,
+                        BusyListAttacks::undescribed));
     }
 
-    private boolean isOwned(VmId vm) {
+    private static void undescribed(InstalledCell cell) {
+        VmId vm = DefaultCell.vmOf(FIRST_VM);
+        cell.stage.cell.gated = false;
+        cell.h(2).vms.libvirtHangs = true;
+        cell.h(2).vms.start(vm, 0, 0);
+        cell.run(10_000);
+        cell.h(2).vms.crash(vm);
+        cell.h(2).vms.stop(DefaultCell.vmOf(2));
+        cell.run(15_000);
+        cell.stage.must(isOwned(cell, vm), "I8", "h2 gives up a VM whose last writes it cannot await");
+        cell.stage.must(!isOwned(cell, DefaultCell.vmOf(2)), "I7", "that VM hides the end of an older one");
+    }
+
+    private static boolean isOwned(InstalledCell cell, VmId vm) {
         return !cell.stage.record().openPermits(vm).isEmpty();
     }
 

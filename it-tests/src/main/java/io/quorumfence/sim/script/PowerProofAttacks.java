@@ -108,8 +108,11 @@ final class PowerProofAttacks {
         cell.stage.cell.power.isChecked = false;
         cell.stage.part(1, 2, 1);
         cell.stage.part(1, 3, 1);
-        cell.mustKeepVms(120_000, 1, 2, 3);
-        cell.stage.must(cell.stage.claimOn(1).isEmpty(), "I5", "h1 was claimed although it beats");
+        cell.stage.must(
+                !cell.stage.await(60_000, () -> cell.stage.isSuspectedBy(1, 2) || cell.stage.isSuspectedBy(1, 3)),
+                "I5",
+                "h1 is suspected although it beats");
+        cell.mustKeepVms(1_000, 1, 2, 3);
     }
 
     /** h2 has just decided a permit, so it needs no phase 1 during which the requests could gather. */

@@ -76,10 +76,11 @@ final class LocalPermits {
      * too late, was not stored, or outlived its agent. VM claims do not count: they end with their start or their VM.
      */
     boolean isUntold(Permit permit) {
-        return agent.local.incarnation() != null
-                && permit.isHeldBy(agent.self(), agent.local.incarnation())
+        // Each step asks this of every VM here, so the cheap tests that most of them fail come first.
+        return !is(permit.id(), LocalPermit::wasAllowed)
                 && !permit.isClaim()
-                && !is(permit.id(), LocalPermit::wasAllowed);
+                && agent.local.incarnation() != null
+                && permit.isHeldBy(agent.self(), agent.local.incarnation());
     }
 
     /**
