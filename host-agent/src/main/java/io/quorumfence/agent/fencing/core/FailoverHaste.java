@@ -16,8 +16,8 @@ enum FailoverHaste {
     /** The worker does nothing but the record's rounds, the next of which is about to be asked for. */
     STAY_FREE;
 
-    /** From the suspicion to the proof: a peer's last read, a ballot that it had to prepare, and phase 2. */
-    private static final int PROOF_ROUNDS = 3;
+    /** From the suspicion to the proof: a peer's last read or the second status, and both phases. */
+    private static final int PROOF_ROUNDS = 4;
     /** From the proof until the last phase of the permits has begun. */
     private static final int PERMIT_ROUNDS = 2;
 

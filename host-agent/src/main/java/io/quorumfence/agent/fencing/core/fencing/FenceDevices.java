@@ -291,12 +291,12 @@ final class FenceDevices {
                 .map(row -> new Proof(FencingMethod.POWER, ProofLevel.HOST_GONE, row.evidence()));
     }
 
-    /** Whether only the second status is missing, and is due within a storage round of now. */
+    /** Whether only the second status is missing, and likely to come sooner than another change of the record. */
     boolean isProofImminent(HostId host, Incarnation incarnation, long nowNs) {
         long gapNs = trust.statusGapNs(host);
         return recentRow(host, incarnation, nowNs)
                 .filter(row -> row.spanNs() < gapNs)
-                .filter(row -> Math.abs(row.firstNs() + gapNs - nowNs) < s.workers.slowRoundNs())
+                .filter(row -> Math.abs(row.firstNs() + gapNs - nowNs) < 2 * s.workers.slowRoundNs())
                 .isPresent();
     }
 
