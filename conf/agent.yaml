@@ -14,7 +14,7 @@ host: kvm1
 # Preset for all deadlines: fast, normal or patient. Default: normal.
 #             beat   suspect  self  act  watchdog  margin   from power loss to permit, by watchdog alone
 #   fast      500ms  2s       6s    1s   2s        3s       15s
-#   normal    1s     3s       10s   3s   5s        5s       30s
+#   normal    1s     3s       10s   3s   5s        3s       30s
 #   patient   2s     6s       25s   8s   10s       10s      65s
 # Too fast: a host stops healthy VMs when storage and network both stall for longer than `self`. Too slow: the VMs of a
 # dead host restart later.
@@ -22,7 +22,7 @@ profile: normal
 
 # Each key overrides the profile. The agent refuses values that contradict each other, and logs the resulting failover
 # time when it starts. A silent host with an armed watchdog counts as stopped after the watchdog deadline:
-# 24s by default; `qf-agent config explain` prints it.
+# 17s by default, or up to 24s if the watchdog's timeout cannot be lowered to 1s. `qf-agent config explain` prints both.
 deadlines:
   # Heartbeat interval, 50ms to 10s. Too low: more load on storages and network, and a heartbeat may still be under way
   # when the next is due. Too high: all other deadlines must grow with it.
@@ -39,12 +39,12 @@ deadlines:
   # Too high: a failover takes longer. A large VM needs more; `qf doctor` says how much.
   act: 3s
   # Timeout to request from the watchdog; at least beat, and whole seconds for a device. Too low: the watchdog resets a
-  # host that is only busy. Too high: a failover takes longer, by two to three times the difference.
+  # host that is only busy. Too high: a failover takes longer, by up to three times the difference.
   watchdog: 5s
   # Time for the reset itself, plus `flight`. Too low: a write of the dead host can land after its VM has started
-  # elsewhere. Too high: a failover takes longer. The proof uses at least watchdog + flight, because a keeper that is
-  # paused and then killed delays the reset by one more timeout.
-  margin: 5s
+  # elsewhere. Too high: a failover takes longer. The proof uses at least 3s, or watchdog + flight if the watchdog's
+  # timeout cannot be lowered. The default grows with `flight`, up to 5s.
+  margin: 3s
 
 # Flight time: the longest time that an issued write may take to land. A host also waits this long after booting before
 # it writes to the quorum storages. At most deadlines.margin. Too low: a late write from before a crash can overwrite a

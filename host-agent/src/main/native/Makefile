@@ -20,7 +20,7 @@ BUILD = $(CC) $(CPPFLAGS) -std=c11 -D_GNU_SOURCE $(CFLAGS) $(WARNINGS) $(HARDENI
 LANE = lane.c lane_file.c lane_frames.c lane_target.c lane_steps.c lane_lock.c lane_probe.c lane_look.c \
 	lane_mount.c lane_names.c lane_rbd.c lane_librbd.c lane_rados.c lane_librados.c descriptors.c words.c
 KEEPER = keeper.c keeper_handover.c keeper_shm.c keeper_watchdog.c keeper_holder.c keeper_loop.c keeper_realtime.c \
-	descriptors.c words.c
+	keeper_spare.c keeper_timeout.c descriptors.c words.c
 HELPER = helper.c helper_line.c helper_incarnation.c helper_run.c helper_list.c helper_identity.c helper_proc.c \
 	helper_targets.c helper_spawn.c helper_verdict.c helper_found.c helper_blows.c helper_disks.c helper_late.c \
 	helper_reader.c helper_flush.c helper_drbd.c helper_sockets.c helper_report.c helper_kernel.c pidfd.c \

@@ -2,7 +2,7 @@
  *
  * The agent is a JVM and may pause for longer than a watchdog waits; a healthy host would be reset. So the agent only
  * moves the expiry in shared memory, and this process, small and locked in memory, does the feeding. It survives the
- * agent. Its own death leaves the device closed without 'V': the host is reset. */
+ * agent. If it dies without a spare (keeper_spare.h), the device closes without 'V': the host is reset. */
 #include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>
@@ -111,7 +111,7 @@ static bool prepare(const struct keeper_options *options) {
 }
 
 static void publish(struct keeper_shm *shm, const struct keeper_watchdog *watchdog, bool inherited) {
-    uint64_t flags = (atomic_load(&shm->flags) & KEEPER_FLAG_ZERO_LATCHED) | KEEPER_FLAG_LEADS;
+    uint64_t flags = (atomic_load(&shm->flags) & (KEEPER_FLAG_ZERO_LATCHED | KEEPER_FLAG_LOWERS)) | KEEPER_FLAG_LEADS;
     if (watchdog->kind != KEEPER_KIND_NONE)
         flags |= (watchdog->nowayout ? KEEPER_FLAG_NOWAYOUT : KEEPER_FLAG_DISARM) |
                  (watchdog->fd >= 0 ? KEEPER_FLAG_OPEN : 0);
@@ -173,6 +173,7 @@ static int run(struct keeper_options *options, struct keeper_page *page, int rea
     bool mine = options->take_over ? take_over(options, page) : prepare(options) && open_watchdog(options, page->shm);
     if (!mine)
         return EXIT_UNAVAILABLE;
+    keeper_inherit(page->shm, &options->watchdog);
     /* The old one has just fed, and will not again. Nothing that might wait comes before ours. */
     if (options->take_over)
         (void)keeper_tick(page->shm, &options->watchdog, true); /* the loop sees a stop again */

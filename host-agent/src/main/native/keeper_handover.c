@@ -16,8 +16,9 @@
 #define ASK_LIMIT_MS 1000
 #define TAKE_LEAST_MS 1000 /* shorter watchdogs are a test's */
 
-static const char word_ready = 'R';      /* all that a keeper without the lead says and understands */
-static const char word_ready_lead = 'L'; /* ready, and it obeys the lead */
+static const char word_ready = 'R';        /* all that a keeper without the lead says and understands */
+static const char word_ready_lead = 'L';   /* ready, and it obeys the lead */
+static const char word_ready_lowers = 'T'; /* and it goes on lowering the timeout */
 static const char word_yours = 'Y';
 
 /* What goes with the descriptors; a newer version may append. */
@@ -122,6 +123,17 @@ static void let_in(struct keeper_door *door, const struct keeper_page *page, con
         show_out(door);
 }
 
+/* The peers of an armed host count on the lead and on the lower timeouts, so a keeper of an earlier release does not
+ * get its device. Nor would it restore a timeout that is still lowered. */
+static bool is_fit(char word, struct keeper_shm *shm, const struct keeper_watchdog *watchdog) {
+    bool armed = atomic_load(&shm->expiry_ns) != KEEPER_NO_EXPIRY;
+    if (word == word_ready_lowers)
+        return true;
+    if ((atomic_load(&shm->flags) & KEEPER_FLAG_LOWERS) != 0 && (armed || watchdog->device_ms != watchdog->timeout_ms))
+        return false;
+    return word == word_ready_lead || (word == word_ready && !armed);
+}
+
 bool keeper_door_look(struct keeper_door *door, const struct keeper_page *page,
                       const struct keeper_watchdog *watchdog) {
     char word = 0;
@@ -137,10 +149,8 @@ bool keeper_door_look(struct keeper_door *door, const struct keeper_page *page,
             show_out(door);
         return false;
     }
-    /* The peers of an armed host count on the lead, so a keeper of an earlier release does not get its device. */
-    bool armed = atomic_load(&page->shm->expiry_ns) != KEEPER_NO_EXPIRY;
     bool idle = (atomic_load(&page->shm->flags) & KEEPER_FLAG_IDLE) != 0;
-    if (n != 1 || idle || !(word == word_ready_lead || (word == word_ready && !armed))) {
+    if (n != 1 || idle || !is_fit(word, page->shm, watchdog)) {
         show_out(door); /* nothing has changed */
         return false;
     }
@@ -200,6 +210,7 @@ bool keeper_handover_ask(const char *shm, struct keeper_page *page, struct keepe
         return false;
     }
     watchdog->timeout_ms = words.timeout_ms;
+    watchdog->device_ms = words.timeout_ms;
     watchdog->nowayout = words.nowayout == 1;
     watchdog->fd = count == 2 ? fds[1] : -1;
     *conversation = fd;
@@ -209,7 +220,10 @@ bool keeper_handover_ask(const char *shm, struct keeper_page *page, struct keepe
 }
 
 bool keeper_handover_take(int conversation, struct keeper_shm *shm) {
-    char word = (atomic_load(&shm->flags) & KEEPER_FLAG_LEADS) != 0 ? word_ready_lead : word_ready;
+    uint64_t flags = atomic_load(&shm->flags);
+    char word = (flags & KEEPER_FLAG_LOWERS) != 0  ? word_ready_lowers
+                : (flags & KEEPER_FLAG_LEADS) != 0 ? word_ready_lead
+                                                   : word_ready;
     if (send(conversation, &word, 1, MSG_NOSIGNAL) != 1)
         return false;
     if (recv(conversation, &word, 1, 0) == 1)

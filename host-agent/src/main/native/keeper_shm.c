@@ -59,13 +59,16 @@ static bool adopt(struct keeper_shm *shm, const char **why) {
     return true;
 }
 
-/* The keeper's own words of the past that must not be read as the present. Before the lock is of use to anybody. */
+/* The keeper's own words of the past that must not be read as the present. Before the lock is of use to anybody.
+ * The peers of an armed host count on its timeouts, so those stay. */
 static void forget_predecessor(struct keeper_shm *shm) {
-    uint64_t kept = atomic_load(&shm->flags) & KEEPER_FLAG_ZERO_LATCHED;
+    bool armed = atomic_load(&shm->expiry_ns) != KEEPER_NO_EXPIRY;
+    uint64_t kept = atomic_load(&shm->flags) & (KEEPER_FLAG_ZERO_LATCHED | (armed ? KEEPER_FLAG_LOWERS : 0));
     atomic_store(&shm->flags, kept);
     atomic_store(&shm->keeper_pid, 0);
     atomic_store(&shm->tick_ns, 0);
-    atomic_store(&shm->wd_timeout_ms, 0);
+    if (!armed)
+        atomic_store(&shm->wd_timeout_ms, 0);
     atomic_store(&shm->kind, KEEPER_KIND_NONE);
     atomic_store(&shm->stop_request, 0); /* it was meant for the predecessor */
     atomic_store(&shm->boot_status, KEEPER_BOOT_UNKNOWN);

@@ -26,6 +26,8 @@
 #define KEEPER_FLAG_NOWAYOUT UINT64_C(8)     /* the driver never disarms: there is no orderly stop */
 #define KEEPER_FLAG_LEADS UINT64_C(16)       /* it obeys lead_ns; a keeper of an earlier release clears this */
 #define KEEPER_FLAG_IDLE UINT64_C(32)        /* in place of OPEN: the watchdog is stopped, or has its longest timeout */
+#define KEEPER_FLAG_LOWERS UINT64_C(64)      /* it lowers the timeout as the lease ages, down to least_ms */
+#define KEEPER_FLAG_SPARE UINT64_C(128)      /* a second process holds the device */
 
 #define KEEPER_BOOT_UNKNOWN UINT64_C(0)
 #define KEEPER_BOOT_ORDINARY UINT64_C(1)
@@ -61,6 +63,9 @@ struct keeper_shm {
     _Atomic int64_t lead_ns;         /* 208 AGENT: how long before the expiry the feeding ends */
     _Atomic uint64_t idle_request;   /* 216 AGENT: 1 = nobody relies on the watchdog */
     _Atomic int64_t tested_until_ns; /* 224 DOCTOR: the watchdog runs until then all the same */
+    _Atomic int64_t fresh_ns;        /* 232 AGENT: how long before the expiry the lease is one beat old; 0 = unknown */
+    _Atomic uint64_t least_ms;       /* 240 keeper, with LOWERS: the shortest timeout that the device has taken */
+    _Atomic uint64_t device_ms;      /* 248 keeper, with LOWERS: the device's present timeout is no longer than this */
 };
 
 _Static_assert(ATOMIC_LLONG_LOCK_FREE == 2 && ATOMIC_LONG_LOCK_FREE == 2, "shared words must be lock-free");

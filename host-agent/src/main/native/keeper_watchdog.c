@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "keeper_holder.h"
+#include "keeper_timeout.h"
 
 /* ipmi_watchdog takes any number, and wraps around at 6553 s. */
 #define LONGEST_TIMEOUT_S 6000
@@ -92,12 +93,14 @@ static int set_at_least(int fd, int least) {
 /* The device counts in whole seconds. Rounded down: a watchdog that bites later than asked breaks the terms that
  * others compute with. What it really took is read back; a device that does not tell is none.
  *
- * An armed host keeps its timeout. Setting one feeds, and that would be a second feed after one check. */
+ * An armed host keeps its timeout, also a lowered one. Setting one feeds, and that would be a second feed after one
+ * check. */
 static const char *set_timeout(struct keeper_watchdog *watchdog) {
     int seconds = 0;
-    if (watchdog->running_ms != 0 && ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) == 0 &&
-        (uint64_t)seconds * 1000 == watchdog->running_ms) {
+    if (watchdog->running_ms != 0 && ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) == 0 && seconds >= 1 &&
+        (uint64_t)seconds * 1000 <= watchdog->running_ms) {
         watchdog->timeout_ms = watchdog->running_ms;
+        watchdog->device_ms = (uint64_t)seconds * 1000;
         return NULL;
     }
     seconds = (int)(watchdog->timeout_ms / 1000);
@@ -108,6 +111,7 @@ static const char *set_timeout(struct keeper_watchdog *watchdog) {
     if (ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) != 0 || seconds < 1)
         return "the watchdog does not report its timeout";
     watchdog->timeout_ms = (uint64_t)seconds * 1000;
+    watchdog->device_ms = watchdog->timeout_ms;
     return NULL;
 }
 
@@ -190,6 +194,7 @@ static void try_fifo(struct keeper_watchdog *watchdog) {
 bool keeper_watchdog_open(struct keeper_watchdog *watchdog, const char **why) {
     watchdog->fd = -1;
     watchdog->asked_ms = watchdog->timeout_ms;
+    watchdog->device_ms = watchdog->timeout_ms;
     if (watchdog->kind == KEEPER_KIND_DEVICE)
         return open_device(watchdog, why);
     if (watchdog->kind == KEEPER_KIND_FIFO)
@@ -251,16 +256,21 @@ void keeper_watchdog_idle(struct keeper_watchdog *watchdog) {
 bool keeper_watchdog_wake(struct keeper_watchdog *watchdog) {
     watchdog->is_stopped = false;
     if (watchdog->kind == KEEPER_KIND_FIFO)
-        return keeper_watchdog_feed(watchdog);
+        return keeper_watchdog_feed(watchdog, watchdog->timeout_ms);
+    watchdog->device_ms = watchdog->timeout_ms; /* restored below, or it goes on idling */
     return (!watchdog->was_disabled || set_option(watchdog, WDIOS_ENABLECARD)) && restores_timeout(watchdog);
 }
 
-bool keeper_watchdog_feed(struct keeper_watchdog *watchdog) {
+bool keeper_watchdog_feed(struct keeper_watchdog *watchdog, uint64_t timeout_ms) {
     if (watchdog->is_stopped)
         return false;
     if (watchdog->fd < 0 && watchdog->kind == KEEPER_KIND_FIFO)
         try_fifo(watchdog);
-    if (watchdog->fd < 0 || clears_pretimeout(watchdog))
+    if (watchdog->fd < 0)
+        return false;
+    if (timeout_ms != watchdog->device_ms)
+        return keeper_timeout_set(watchdog, timeout_ms);
+    if (clears_pretimeout(watchdog))
         return false;
     if (write(watchdog->fd, &feed_byte, 1) == 1)
         return true;

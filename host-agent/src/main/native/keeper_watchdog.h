@@ -13,6 +13,9 @@ struct keeper_watchdog {
     uint64_t timeout_ms; /* asked for; after the open of a device: what it really does */
     uint64_t asked_ms;
     uint64_t running_ms; /* the timeout with which a dead keeper left an armed host; 0 otherwise */
+    uint64_t least_ms;   /* the shortest timeout that it has taken; 0 before the lower ones were tried */
+    uint64_t device_ms;  /* its present timeout; 0 after an error: unknown, and timeout_ms at most */
+    int64_t reset_ns;    /* the running countdown ends no later than this */
     bool accept_softdog; /* the kernel's software watchdog counts as one */
     bool nowayout;       /* its driver never disarms */
     bool pretimeout_checked;
@@ -26,9 +29,9 @@ struct keeper_watchdog {
 /* Opens a device for good, or tries a FIFO once (no reader yet is no error). False: *why, and nothing is armed. */
 bool keeper_watchdog_open(struct keeper_watchdog *watchdog, const char **why);
 
-/* Writes one byte; opens a FIFO again whose reader has come (back). True: the watchdog got it. The first call clears
- * a device's pretimeout instead, if it has one. */
-bool keeper_watchdog_feed(struct keeper_watchdog *watchdog);
+/* Feeds once, with this timeout; opens a FIFO again whose reader has come (back). True: the watchdog got it. The first
+ * call with the device's present timeout clears its pretimeout instead, if it has one. */
+bool keeper_watchdog_feed(struct keeper_watchdog *watchdog, uint64_t timeout_ms);
 
 /* Stops it, and keeps a device open, so that no other program takes it. One that cannot be stopped gets its longest
  * timeout, and is fed on. */

@@ -75,8 +75,9 @@ build_disks() {
     for storage in $STORAGES vm; do bind "$LAB/storage/$storage" "$ROOT/.backing/$storage"; done
     bind "$BOX/log/libvirt" "$ROOT/var/log/libvirt"
     mkdir -p "$ROOT/var/log/libvirt/qemu" "$ROOT/var/lib/quorumfence" "$ROOT"/var/lib/libvirt/{boot,images,qemu/zstack}
-    touch "$ROOT/run/qf-watchdog"
+    touch "$ROOT"/run/qf-watchdog{,.timeout}
     mount --bind "$BOX/watchdog" "$ROOT/run/qf-watchdog"
+    mount --bind "$BOX/watchdog.timeout" "$ROOT/run/qf-watchdog.timeout"
     cat "$LAB/hosts" >"$ROOT/etc/hosts"
     rm -f "$ROOT/etc/resolv.conf"
     : >"$ROOT/etc/resolv.conf"

@@ -92,6 +92,7 @@ power_on() {
     cat /proc/sys/kernel/random/uuid >"$BOX/boot_id"
     chmod 444 "$BOX/boot_id"
     mkfifo -m 600 "$BOX/watchdog"
+    : >"$BOX/watchdog.timeout"
     # What the lab's starter ignores (nohup: SIGHUP) would be ignored by every program of the box, and no agent reloads.
     # shellcheck disable=SC2086
     (join_cgroup "$HOST"; exec $FIRST setsid env --default-signal \

@@ -39,6 +39,8 @@ lease() { # COUNTER MS
 
 keeper() { qf-keeper --shm /run/keeper --kind device --watchdog /dev/watchdog --timeout-ms 2000 --daemon "$@"; }
 
+spare() { grep -lx qf-keeper-spare /proc/[0-9]*/comm 2>/dev/null | cut -d/ -f3; }
+
 stty -F /dev/ttyS1 raw -echo
 exec </dev/ttyS1 >/dev/ttyS1 2>&1
 echo @ready

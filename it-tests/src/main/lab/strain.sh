@@ -36,7 +36,7 @@ crew() { # LAB HOST
     local pid
     while read -r pid; do
         case $(cat "/proc/$pid/comm" 2>/dev/null) in
-            qf-keeper | qf-stand-in | qf-lane) echo "$pid" ;;
+            qf-keeper | qf-keeper-spare | qf-stand-in | qf-lane) echo "$pid" ;;
             java) echo "$pid" && awk '/^PPid/{print $2}' "/proc/$pid/status" ;;
         esac
     done <"$CGROUP/$2/cgroup.procs"

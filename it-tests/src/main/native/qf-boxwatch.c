@@ -12,6 +12,8 @@
  *
  * watch: armed by the first byte in the FIFO, disarmed by 'V', any byte feeds it. When no byte came for the timeout it
  * powers the box off and runs COMMAND (which powers it on again, or not). Ends when the box's PID 1 ends otherwise.
+ * As with a device, the last close feeds it too. A byte from 129 up sets the timeout to its value less 128, in seconds,
+ * and the file FIFO.timeout shows the present one in milliseconds.
  * --net names a file whose link is the switch's network namespace (/proc/PID/ns/net).
  */
 #define _GNU_SOURCE
@@ -24,6 +26,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/inotify.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
@@ -134,6 +137,26 @@ static void prefer_us(void) {
     sched_setscheduler(0, SCHED_FIFO | SCHED_RESET_ON_FORK, &p);
 }
 
+/* In place and always of one length, for the box has this very file mounted. */
+static void show_timeout(int file) {
+    char text[24];
+    int length = snprintf(text, sizeof text, "%10ld\n", timeout_ms);
+    if (pwrite(file, text, (size_t)length, 0) != length) note("watchdog cannot show its timeout");
+}
+
+/* Returns whether it is armed now. */
+static int take(const unsigned char *bytes, ssize_t n, int armed, int shown) {
+    for (ssize_t i = 0; i < n; i++) {
+        if (bytes[i] <= 128) continue;
+        timeout_ms = (bytes[i] - 128) * 1000L;
+        show_timeout(shown);
+    }
+    int disarm = bytes[n - 1] == 'V';
+    if (!armed && !disarm) note("watchdog armed");
+    if (armed && disarm) note("watchdog disarmed");
+    return !disarm;
+}
+
 static int watch(char **command) {
     /* Read-write, so that the box's end may open and close as it likes without an end of file here. */
     int in = open(fifo, O_RDWR | O_NONBLOCK | O_CLOEXEC);
@@ -142,23 +165,28 @@ static int watch(char **command) {
         fprintf(stderr, "qf-boxwatch: %s: %s\n", in < 0 ? fifo : "the box's PID 1", strerror(errno));
         return 1;
     }
+    char path[4200];
+    snprintf(path, sizeof path, "%s.timeout", fifo);
+    int shown = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644), closes = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+    if (shown < 0 || closes < 0 || inotify_add_watch(closes, fifo, IN_CLOSE_WRITE) < 0) {
+        fprintf(stderr, "qf-boxwatch: cannot watch %s: %s\n", fifo, strerror(errno));
+        return 1;
+    }
+    show_timeout(shown);
     prefer_us();
     int armed = 0;
     long long last = 0;
     for (;;) {
-        struct pollfd fds[2] = {{.fd = in, .events = POLLIN}, {.fd = box, .events = POLLIN}};
+        struct pollfd fds[3] = {
+            {.fd = in, .events = POLLIN}, {.fd = box, .events = POLLIN}, {.fd = closes, .events = POLLIN}};
         long long left = armed ? timeout_ms - (now_ns() - last) / 1000000 : -1;
         if (armed && left <= 0) break;
-        if (poll(fds, 2, armed ? (int)left + 1 : -1) < 0 && errno != EINTR) return 1;
+        if (poll(fds, 3, armed ? (int)left + 1 : -1) < 0 && errno != EINTR) return 1;
         if (fds[1].revents) return 0;
-        char bytes[256];
+        unsigned char bytes[256];
         ssize_t n = read(in, bytes, sizeof bytes);
-        if (n <= 0) continue;
-        int disarm = bytes[n - 1] == 'V';
-        if (!armed && !disarm) note("watchdog armed");
-        if (armed && disarm) note("watchdog disarmed");
-        armed = !disarm;
-        last = now_ns();
+        if (n > 0) armed = take(bytes, n, armed, shown);
+        if (n > 0 || (fds[2].revents && read(closes, bytes, sizeof bytes) > 0)) last = now_ns();
     }
     note("watchdog fired");
     if (power_off()) return 1;

@@ -5,9 +5,11 @@
  * FAKE_OPTIONS   the option bits of WDIOC_GETSUPPORT (decimal)
  * FAKE_TIMEOUT   the seconds that WDIOC_GETTIMEOUT tells; 0: what was set
  * FAKE_LEAST     the shortest timeout that it accepts
+ * FAKE_LEFT      the seconds that WDIOC_GETTIMELEFT tells; without it the driver does not know
  * FAKE_IDENTITY  what the device calls itself; default: nothing
  * FAKE_BOOT      the bits of WDIOC_GETBOOTSTATUS; without it the driver does not know
  * FAKE_PRETIMEOUT  a file that exists while the device has a pretimeout
+ * FAKE_OLD_KEEPER  set: in a handover, the keeper speaks as one that cannot lower the timeout
  * FAKE_BUSY      set: opening it fails with EBUSY
  * FAKE_SYSFS     a directory whose files are read in place of those that sysfs has of the device */
 #include <dlfcn.h>
@@ -15,9 +17,11 @@
 #include <fcntl.h>
 #include <linux/watchdog.h>
 #include <stdarg.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -52,6 +56,11 @@ int open(const char *path, int flags, ...) {
     return real(path, flags, mode);
 }
 
+ssize_t send(int fd, const void *words, size_t size, int flags) {
+    bool is_old = getenv("FAKE_OLD_KEEPER") != NULL && size == 1 && *(const char *)words == 'T';
+    return sendto(fd, is_old ? "L" : words, size, flags, NULL, 0);
+}
+
 int ioctl(int fd, unsigned long request, ...) {
     va_list args;
     va_start(args, request);
@@ -80,6 +89,10 @@ int ioctl(int fd, unsigned long request, ...) {
     if (request == WDIOC_GETTIMEOUT) {
         int fixed = atoi(getenv("FAKE_TIMEOUT"));
         *(int *)argument = fixed == 0 ? timeout : fixed;
+        return 0;
+    }
+    if (request == WDIOC_GETTIMELEFT && getenv("FAKE_LEFT") != NULL) {
+        *(int *)argument = atoi(getenv("FAKE_LEFT"));
         return 0;
     }
     const char *pretimeout = getenv("FAKE_PRETIMEOUT");

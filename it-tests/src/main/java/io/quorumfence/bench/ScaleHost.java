@@ -89,7 +89,13 @@ final class ScaleHost {
                 Long.valueOf(Files.readString(run.resolve("lane-s1.lock")).strip()));
         opening = List.of(
                 new LocalObservation.KeeperSeen(
-                        true, 0, config.deadlines().watchdog().toNanos(), true, Optional.empty(), Optional.empty()),
+                        true,
+                        0,
+                        config.deadlines().watchdog().toNanos(),
+                        true,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()),
                 listing(0),
                 opened);
     }

@@ -35,6 +35,8 @@ class ModelTest {
                 "SwitchOverOneVm",
                 "WritersTwoHosts",
                 "IdleOneHost",
+                "CountdownOneHost",
+                "CountdownShortLease",
                 "DirectOneVm",
                 "VmListOneVm",
                 "ReportOneVm",
@@ -74,6 +76,7 @@ class ModelTest {
                 "PermitTwoHostsShell",
                 "LeaseTwoHostsLong",
                 "LeaseOldKeeper",
+                "CountdownDefaults",
                 "LeaseThreeHosts",
                 "WitnessThreeStorages",
                 "WitnessTwoClaims",
@@ -325,6 +328,14 @@ class ModelTest {
 
     static Stream<Arguments> rulesOfProofs() {
         return Stream.of(
+                arguments("CountdownOneHost", Set.of("VerifiedFirst"), "ResetWhateverHappens"),
+                arguments("CountdownShortLease", Set.of("LateFeedCounts"), "ResetBeforeTheMargin"),
+                arguments("CountdownOneHost", Set.of("CloseCounts"), "ResetBeforeTheMargin"),
+                arguments("CountdownOneHost", Set.of("BothCount"), "ResetWhateverHappens"),
+                arguments("CountdownOneHost", Set.of("CloseBeforeOpen"), "ResetWhateverHappens"),
+                arguments("CountdownOneHost", Set.of("HeirAssumesFeed"), "ResetWhateverHappens"),
+                arguments("CountdownOneHost", Set.of("SpareHolds"), "ResetBeforeTheMargin"),
+                arguments("CountdownOneHost", Set.of("OnlyToOneThatLowers"), "ResetWhateverHappens"),
                 arguments("PermitTwoHosts", Set.of("ProofWaitsForOff"), "NoStaleKill"),
                 arguments("PermitTakeover", Set.of("IntentOutlivesProof"), "NoStaleKill"),
                 arguments("PermitTakeover", Set.of("OnlyNewestProves"), "OneClaim"),

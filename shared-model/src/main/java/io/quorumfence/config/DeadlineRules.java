@@ -152,7 +152,7 @@ public final class DeadlineRules {
         return new TimeBudget(takeover, profile.budget(), inForce);
     }
 
-    /** A profile's budget also holds for a host of an earlier release, which publishes its deadlines as they are. */
+    /** A profile's budget also holds for a host of an earlier release, whose margin is one timeout at least. */
     private static Duration budgetedTakeover(Deadlines d) {
         Terms terms = new Terms(
                 SelfFenceAction.STOP_VMS,
@@ -162,7 +162,7 @@ public final class DeadlineRules {
                 WatchdogKind.DEVICE,
                 true,
                 d.suspect().toNanos(),
-                d.margin().toNanos());
+                Math.max(d.margin().toNanos(), d.watchdog().toNanos()));
         return Duration.ofNanos(TakeoverTime.ns(terms, RHO_PUBLISHED_PPM));
     }
 

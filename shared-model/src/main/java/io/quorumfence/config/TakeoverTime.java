@@ -15,6 +15,10 @@ public final class TakeoverTime {
 
     private static final long MILLION = 1_000_000;
     private static final long DEFAULT_FLIGHT_NS = 1_000 * MILLION;
+    /** Watchdog devices count in seconds. */
+    private static final long STEP_NS = 1_000 * MILLION;
+    /** Under lowered terms, from a reset that an accident has put off to the proof, whatever is configured. */
+    private static final long LEAST_MARGIN_NS = 3_000 * MILLION;
 
     private TakeoverTime() {}
 
@@ -44,11 +48,23 @@ public final class TakeoverTime {
         return spanNs + (spanNs / (MILLION - rhoPpm) + 1) * 2 * rhoPpm;
     }
 
-    /** The span for a host with this configuration, a current keeper and the configured watchdog timeout. */
+    /** The span for a host with this configuration and a current keeper, if its watchdog keeps its timeout. */
     public static long ns(CellConfig config) {
+        return ns(terms(config), config.rhoPpm());
+    }
+
+    /** The span for such a host if its watchdog takes every timeout down to a second. */
+    public static long shortestNs(CellConfig config) {
+        long timeoutNs = config.deadlines().watchdog().toNanos();
+        return timeoutNs <= STEP_NS
+                ? ns(config)
+                : ns(lowered(terms(config), config, timeoutNs, STEP_NS), config.rhoPpm());
+    }
+
+    private static Terms terms(CellConfig config) {
         Deadlines d = config.deadlines();
         long watchdogNs = d.watchdog().toNanos();
-        Terms terms = new Terms(
+        return new Terms(
                 config.action(),
                 d.self().toNanos(),
                 actNs(config),
@@ -57,7 +73,39 @@ public final class TakeoverTime {
                 true,
                 d.suspect().toNanos(),
                 marginNs(config, watchdogNs, true));
-        return ns(terms, config.rhoPpm());
+    }
+
+    /**
+     * The terms of a host whose keeper lowers the timeout as the lease ages, by the limits of keeper_rule.h. Only T_wd
+     * shrinks. Peers of every release then compute the shorter wait, and one that has also seen the longer terms takes
+     * exactly those.
+     *
+     * @param terms for a keeper that obeys the lead, and a device that resets at its timeout; without a hold
+     * @param leastNs the shortest timeout that the keeper sets
+     */
+    public static Terms lowered(Terms terms, CellConfig config, long timeoutNs, long leastNs) {
+        int rho = config.rhoPpm();
+        long beatNs = config.deadlines().beat().toNanos();
+        long afterExpiryNs = timeoutNs - Math.min(timeoutNs, leadNs(config));
+        long ordinaryNs = terms.selfNs() + terms.actNs() + afterExpiryNs;
+        long onceNs = Math.max(ordinaryNs + leastNs, beatNs + 2 * timeoutNs);
+        long everNs = Math.max(ordinaryNs + 2 * leastNs, beatNs + 3 * timeoutNs);
+        long marginNs = Math.max(config.deadlines().margin().toNanos(), LEAST_MARGIN_NS);
+        long waitNs = Math.max(
+                withDrift(onceNs, rho) + marginNs,
+                withDrift(everNs, rho) + config.flight().toNanos());
+        // Rule 30: a peer that its fence device reports off may run for so long yet, and must not prove this host.
+        waitNs = Math.max(
+                waitNs, terms.selfNs() + withDrift(config.ladder().powerFlight().toNanos(), rho));
+        long missingNs = Math.max(1, waitNs - ns(terms.withWatchdogNs(0), rho));
+        // Peers take T_wd for the longest time from the expiry to the ordinary reset.
+        long watchdogNs = Math.max(ceilDiv(missingNs, 2 * MILLION) * MILLION, afterExpiryNs);
+        return terms.withWatchdogNs(Math.min(watchdogNs, terms.watchdogNs()));
+    }
+
+    /** How long before the expiry the lease is one beat old. Until then the keeper feeds with the full timeout. */
+    public static long freshNs(CellConfig config) {
+        return config.deadlines().self().minus(config.deadlines().beat()).toNanos() + actNs(config);
     }
 
     /**

@@ -7,7 +7,7 @@ package io.quorumfence.model;
  * @param selfNs lease length T_self, counted from the start of the last renewal; an odd value is what was left of a
  *     hold when the terms were sent, and older agents take it for a long lease
  * @param actNs time T_act the action may take before the watchdog ends it; 0 for a reboot
- * @param watchdogNs the watchdog's real timeout T_wd
+ * @param watchdogNs the watchdog's real timeout T_wd; less if the keeper lowers that as the lease ages
  * @param armed whether the keeper will let the watchdog reset the host at an expiry, so time can prove it (rule 12)
  * @param suspectNs silence below this must not make the host a suspect, as it may only be slow (rule 16); its lowest
  *     bit says that a long lease is that of a lone host, which older agents take for a hold
@@ -75,6 +75,10 @@ public record Terms(
     /** Marks what {@link #withHold} adds as the lease of a lone host. */
     public Terms markedAlone() {
         return new Terms(action, selfNs, actNs, watchdogNs, watchdog, armed, suspectNs | 1, marginNs);
+    }
+
+    public Terms withWatchdogNs(long ns) {
+        return new Terms(action, selfNs, actNs, ns, watchdog, armed, suspectNs, marginNs);
     }
 
     public Terms withArmed(boolean nowArmed) {

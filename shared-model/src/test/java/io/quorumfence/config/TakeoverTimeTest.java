@@ -11,6 +11,7 @@ import java.math.RoundingMode;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class TakeoverTimeTest {
@@ -72,8 +73,26 @@ class TakeoverTimeTest {
                     assertCovers(leading, leadNs);
                     assertCovers(leading.withHold(600 * SECOND), leadNs);
                 }
+                Terms full = published(host, timeoutNs, 1, true);
+                Terms lowered = TakeoverTime.lowered(full, host, timeoutNs, SECOND);
+                assertCovers(lowered, Math.min(timeoutNs, TakeoverTime.leadNs(host)));
+                assertThat(TakeoverTime.ordinaryResetNs(lowered, host))
+                        .isLessThanOrEqualTo(TakeoverTime.ordinaryResetNs(full, host));
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FAST, 1, 11", "NORMAL, 1, 17", "NORMAL, 2, 18", "NORMAL, 3, 20", "NORMAL, 5, 24", "PATIENT, 1, 44"})
+    void aLowerTimeoutShortensTheWait(Profile profile, long leastSeconds, long seconds) {
+        CellConfig host = Configs.timed(profile.deadlines(), 1000, Duration.ofSeconds(1), SelfFenceAction.STOP_VMS);
+        long timeoutNs = profile.deadlines().watchdog().toNanos();
+        Terms full = published(host, timeoutNs, 1, true);
+        Terms lowered = TakeoverTime.lowered(full, host, timeoutNs, leastSeconds * SECOND);
+        assertThat(TakeoverTime.ns(lowered, 1000)).isBetween(seconds * SECOND, seconds * SECOND + SECOND / 10);
+        assertThat(lowered.withSpansOf(full))
+                .as("for a peer that has seen both")
+                .isEqualTo(full);
     }
 
     /** The observer has the default flight time, or a longer one. */

@@ -27,6 +27,7 @@ import io.quorumfence.yaml.YamlSection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,15 +197,16 @@ public final class AgentConfigFile {
                 "storm",
                 s -> new Storm(
                         s.number("limit", 0, 0, CellRules.MEMBERS_MAX), s.duration("window", Duration.ofMinutes(10))));
+        Duration flight = top.duration("flight", SECOND);
         return new CellConfig(
                         top.need("cell", CellId::new),
                         top.need("host", HostId::new),
                         top.list("members", AgentConfigFile::member),
                         top.texts("planes", PlaneId::new),
                         top.list("storages", s -> storage(s, fence.deeds().lostAfter())),
-                        top.in("deadlines", s -> fence.withFailures(s, deadlines(s, profile.deadlines()))),
+                        top.in("deadlines", s -> fence.withFailures(s, deadlines(s, profile.deadlines(), flight))),
                         top.number("rho", DeadlineRules.RHO_PUBLISHED_PPM, 0, DeadlineRules.RHO_MAX_PPM),
-                        top.duration("flight", SECOND),
+                        flight,
                         fence.action(),
                         watchdog,
                         storm.limit,
@@ -232,14 +234,16 @@ public final class AgentConfigFile {
         return run;
     }
 
-    private static Deadlines deadlines(YamlSection s, Deadlines preset) {
+    private static Deadlines deadlines(YamlSection s, Deadlines preset, Duration flight) {
+        // A longer flight time must not use up the time for the reset itself.
+        Duration withReset = Collections.min(List.of(flight.plusSeconds(2), preset.watchdog()));
         return new Deadlines(
                 s.duration("beat", preset.beat()),
                 s.duration("suspect", preset.suspect()),
                 s.duration("self", preset.self()),
                 s.duration("act", preset.act()),
                 s.duration("watchdog", preset.watchdog()),
-                s.duration("margin", preset.margin()));
+                s.duration("margin", Collections.max(List.of(preset.margin(), withReset))));
     }
 
     private static Member member(YamlSection s) {

@@ -420,6 +420,7 @@ public final class AgentProcess {
     private KeeperPort keeper(KernelBoot boot) throws IOException {
         KeeperPort keeper = KeeperPort.open(keeperSpec(), clock);
         keeper.askForLead(TakeoverTime.leadNs(cell));
+        keeper.askToLower(TakeoverTime.freshNs(cell));
         keeper.allowFor(WatchdogMeasurement.read(WatchdogMeasurement.fileBeside(config.journal()), boot.bootId()));
         return keeper;
     }

@@ -29,6 +29,7 @@ class KeeperDeviceTest {
     private static final int MAGICCLOSE = 0x100;
     private static final int ALARMONLY = 0x400;
     private static final int GOOD = SETTIMEOUT | MAGICCLOSE;
+    private static final long SECOND = 1_000_000_000;
 
     @RegisterExtension
     final Litter litter = new Litter();
@@ -108,6 +109,99 @@ class KeeperDeviceTest {
         page.arm(8, KeeperPage.NO_EXPIRY);
         Process next = start(GOOD, 0, "1000");
         assertThat(next.inputReader().readLine()).startsWith("running pid ");
+    }
+
+    /** Opening feeds, and the lead has ended the feeding. */
+    @Test
+    void doesNotOpenTheDeviceAgainDuringTheCountdown() throws Exception {
+        Process first = start(GOOD, 0, "5000");
+        assertThat(first.inputReader().readLine()).startsWith("running pid ");
+        KeeperPage page = new KeeperPage(dir.resolve("keeper"));
+        page.set(KeeperPage.LEAD, 5 * SECOND);
+        page.arm(7, page.now() + 3 * SECOND);
+        first.destroyForcibly().waitFor();
+        assertOwed(start(GOOD, 0, "5000"));
+    }
+
+    /** A driver may refuse a timeout, report another, or report one that its hardware does not have. */
+    @ParameterizedTest
+    @CsvSource({"FAKE_LEAST, 1, 0, 1000", "FAKE_LEAST, 3, 0, 3000", "FAKE_LEAST, 1, 5, 5000", "FAKE_LEFT, 4, 0, 4000"})
+    void lowersOnlyToTimeoutsThatTheDeviceHasTaken(String name, String value, int reported, long leastMs)
+            throws Exception {
+        fake.put(name, value);
+        KeeperPage page = startAskedToLower(reported);
+        assertThat(page.get(KeeperPage.LEAST)).isEqualTo(leastMs);
+        assertThat(page.has(KeeperPage.LOWERS)).isEqualTo(leastMs < 5000);
+        assertThat(page.has(KeeperPage.SPARE)).isEqualTo(leastMs < 5000);
+        assertThat(page.get(KeeperPage.TIMEOUT)).isEqualTo(5000);
+    }
+
+    @Test
+    void theLastCountdownIsShortAndEndsAtTheExpiry() throws Exception {
+        KeeperPage page = startAskedToLower(0);
+        long expiryNs = page.now() + 13 * SECOND;
+        page.arm(7, expiryNs);
+        Litter.awaitElapsed(Duration.ofSeconds(12));
+        Litter.await("it latches", () -> page.get(KeeperPage.LATCHED) == 7);
+        assertThat(page.get(KeeperPage.DEVICE)).isEqualTo(1000);
+        assertThat(page.get(KeeperPage.LAST_FEED) + SECOND).isBetween(expiryNs - SECOND, expiryNs + SECOND / 10);
+    }
+
+    @Test
+    void theSpareGoesOnForAKilledKeeperAndASuccessorGoesOnLowering() throws Exception {
+        KeeperPage page = startAskedToLower(0);
+        page.arm(7, page.now() + 3600 * SECOND);
+        long first = page.get(KeeperPage.PID);
+        Litter.signal("KILL", first);
+        Litter.await("its spare has one", () -> page.get(KeeperPage.PID) != first && page.has(KeeperPage.SPARE));
+        page.awaitFeeds(2);
+
+        long heir = page.get(KeeperPage.PID);
+        List<ProcessHandle> spares =
+                ProcessHandle.of(heir).orElseThrow().children().toList();
+        Process next = start(GOOD, 0, "5000", "--take-over");
+        endSpareLater(page);
+        assertThat(next.inputReader().readLine()).startsWith("running pid ");
+        assertThat(page.has(KeeperPage.LOWERS)).isTrue();
+        Litter.await(
+                "both have ended",
+                () -> Litter.ended(heir) && Litter.ended(spares.get(0).pid()));
+    }
+
+    /** It says "L", where a keeper that lowers the timeout says "T". */
+    @Test
+    void aKeeperOfAnEarlierReleaseDoesNotGetAnArmedHostWhoseTimeoutIsLowered() throws Exception {
+        KeeperPage page = startAskedToLower(0);
+        page.arm(7, page.now() + 3600 * SECOND);
+        fake.put("FAKE_OLD_KEEPER", "1");
+        assertThat(Litter.end(start(GOOD, 0, "5000", "--take-over")).err())
+                .endsWith("the running keeper keeps the watchdog\n");
+        page.awaitFeeds(2);
+    }
+
+    /** With the default deadlines. Returns when the keeper has tried the timeouts. */
+    private KeeperPage startAskedToLower(int reported) throws Exception {
+        assertThat(start(GOOD, reported, "5000").inputReader().readLine()).startsWith("running pid ");
+        KeeperPage page = new KeeperPage(dir.resolve("keeper"));
+        endSpareLater(page);
+        page.set(KeeperPage.LEAD, 5 * SECOND);
+        page.set(KeeperPage.FRESH, 12 * SECOND);
+        Litter.await("it has tried", () -> page.get(KeeperPage.LEAST) != 0);
+        page.awaitTicks(3);
+        return page;
+    }
+
+    /** A stopped keeper starts no other spare. */
+    private void endSpareLater(KeeperPage page) {
+        litter.later(() -> {
+            long pid = page.get(KeeperPage.PID);
+            if (!Litter.ended(pid)) {
+                Litter.signal("STOP", pid);
+                ProcessHandle keeper = ProcessHandle.of(pid).orElseThrow();
+                keeper.children().forEach(ProcessHandle::destroyForcibly);
+                keeper.destroyForcibly();
+            }
+        });
     }
 
     private static void assertOwed(Process keeper) throws Exception {

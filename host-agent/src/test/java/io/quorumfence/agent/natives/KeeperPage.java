@@ -36,6 +36,9 @@ final class KeeperPage {
     static final int LEAD = 208;
     static final int IDLE_REQUEST = 216;
     static final int TESTED_UNTIL = 224;
+    static final int FRESH = 232;
+    static final int LEAST = 240;
+    static final int DEVICE = 248;
 
     static final long NO_EXPIRY = Long.MAX_VALUE;
     static final long OPEN = 1;
@@ -44,6 +47,8 @@ final class KeeperPage {
     static final long NOWAYOUT = 8;
     static final long LEADS = 16;
     static final long IDLE = 32;
+    static final long LOWERS = 64;
+    static final long SPARE = 128;
 
     private static final VarHandle WORD = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -57,6 +62,10 @@ final class KeeperPage {
 
     long get(int word) {
         return (long) WORD.getVolatile(page, word);
+    }
+
+    boolean has(long flag) {
+        return (get(FLAGS) & flag) != 0;
     }
 
     String identity() {

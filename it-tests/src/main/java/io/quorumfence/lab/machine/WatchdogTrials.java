@@ -25,6 +25,9 @@ public final class WatchdogTrials implements AutoCloseable {
     private static final Duration LEASE = Duration.ofSeconds(3);
     private static final String DEVICE = "insmod /modules/i6300esb.ko";
     private static final String FAR = "lease 7 3600000";
+    private static final String DEFAULT_KEEPER = "keeper --timeout-ms 5000 --accept-softdog";
+    private static final String HAS_SPARE = "until [ $(($(word 96) & 128)) != 0 ]; do sleep 0.1; done";
+    private static final String TIMEOUT = "cat /sys/class/watchdog/watchdog0/timeout";
 
     /**
      * What is tried on one machine.
@@ -50,6 +53,12 @@ public final class WatchdogTrials implements AutoCloseable {
             new Trial("idle-nowayout-has-its-longest-timeout", machine -> idles(machine, " nowayout=1", "active 2046")),
             new Trial("killed-keeper-resets", WatchdogTrials::isKilled),
             new Trial("late-feed-and-kill-take-three-timeouts", WatchdogTrials::isKilledAfterALateFeed),
+            new Trial("lowered-timeout-resets-at-the-expiry", machine -> lowers(machine, DEVICE)),
+            new Trial("softdog-is-lowered-too", machine -> lowers(machine, "insmod /modules/softdog.ko")),
+            new Trial("lowered-timeout-bears-stall-and-outage", WatchdogTrials::bears),
+            new Trial("spare-feeds-on-and-hands-over", WatchdogTrials::hasASpare),
+            new Trial("late-feed-and-kill-beside-a-spare", machine -> isKilledLate(machine, false)),
+            new Trial("late-feed-and-kill-of-both", machine -> isKilledLate(machine, true)),
             new Trial("lead-resets-at-the-expiry", WatchdogTrials::leads),
             new Trial("upgraded-keeper-does-not", WatchdogTrials::isUpgraded),
             new Trial("softdog-needs-consent", WatchdogTrials::isSoftdog),
@@ -205,6 +214,79 @@ public final class WatchdogTrials implements AutoCloseable {
                 "no reset before the expiry",
                 bite - before >= LEASE.minusMillis(300).toNanos());
         holds("reset at the expiry", bite - after <= LEASE.plusMillis(700).toNanos());
+    }
+
+    /** Starts a keeper with the default deadlines, and waits until it has tried the timeouts and has a spare. */
+    private static void startLowering(Machine machine, String driver) {
+        machine.check(driver);
+        machine.check("(export LD_PRELOAD=/modules/latefeed.so LATE_FEED=/run/late; " + DEFAULT_KEEPER + ")");
+        machine.check("store 208 5000000000; store 232 12000000000; " + HAS_SPARE);
+        same("the shortest timeout that the driver took", machine.check("word 240"), "1000");
+        same("the timeout afterwards", machine.check(TIMEOUT), "5");
+    }
+
+    /** Renews for the last time, and returns when that lease began, to a few tens of milliseconds. */
+    private static long renew(Machine machine) {
+        machine.check("tick=$(word 24); while [ $(word 24) = $tick ]; do :; done");
+        long beganNs = System.nanoTime();
+        machine.check("store 48 $((tick + 13250000000)); store 56 7");
+        return beganNs;
+    }
+
+    private static double resetAge(Machine machine, long beganNs) {
+        OptionalLong reset = machine.reset(Duration.ofSeconds(20));
+        holds("the machine is reset", reset.isPresent());
+        double age = (reset.orElseThrow() - beganNs) / 1e9;
+        System.out.printf(Locale.ROOT, "        reset %.1f s after the renewal%n", age);
+        return age;
+    }
+
+    private static void lowers(Machine machine, String driver) {
+        startLowering(machine, driver);
+        long beganNs = renew(machine);
+        String each = "until [ $t = 1 ]; do t=$(" + TIMEOUT + "); echo $t; sleep 0.1; done";
+        same("the driver's timeouts", machine.check("t=5; echo $(" + each + " | uniq)"), "5 4 3 2 1");
+        double age = resetAge(machine, beganNs);
+        holds("reset at the expiry", age > 12.6 && age < 13.5);
+    }
+
+    private static void bears(Machine machine) {
+        startLowering(machine, DEVICE);
+        // The stall begins just before the next renewal would have come, and so does the outage.
+        renew(machine);
+        machine.check("pid=$(word 16); sleep 0.9; kill -STOP $pid; sleep 4; kill -CONT $pid");
+        renew(machine);
+        same("the timeout late in the lease", machine.check("sleep 9; " + TIMEOUT), "2");
+        same("the timeout after a renewal", machine.check(FAR + "; sleep 0.5; " + TIMEOUT), "5");
+        lives(machine);
+    }
+
+    private static void hasASpare(Machine machine) {
+        String closes = "dmesg | grep -c 'did not stop'; true";
+        startLowering(machine, DEVICE);
+        machine.check(FAR);
+        machine.check("kill -9 $(spare); sleep 1.5; " + HAS_SPARE);
+        machine.check("heir=$(spare); kill -9 $(word 16); sleep 1.5; [ $(word 16) = $heir ]");
+        machine.check(HAS_SPARE + "; " + DEFAULT_KEEPER + " --take-over; sleep 0.5; " + HAS_SPARE);
+        same("keepers and spares", machine.check("cat /proc/[0-9]*/comm | grep -c qf-keeper"), "2");
+        same("times that the kernel saw its device closed", machine.check(closes), "0");
+        machine.check("kill -9 $(spare) $(word 16); sleep 1; " + DEFAULT_KEEPER + "; " + HAS_SPARE);
+        same("the same after the death of both", machine.check(closes), "1");
+        lives(machine);
+        machine.check("store 48 " + Long.MAX_VALUE + "; store 112 1; while [ $(word 16) != 0 ]; do sleep 0.1; done");
+        same("sysfs", machine.check("sleep 0.5; cat /sys/class/watchdog/watchdog0/state"), "inactive");
+    }
+
+    /** The last feed with the full timeout comes 4.3 s late, and the kill 4.3 s after that. */
+    private static void isKilledLate(Machine machine, boolean withSpare) {
+        startLowering(machine, DEVICE);
+        machine.check("pid=$(word 16); heir=$(spare)");
+        long beganNs = renew(machine);
+        machine.check("sleep 0.5; touch /run/late; while [ -e /run/late ]; do sleep 0.02; done");
+        machine.check("sleep 4.3; kill -CONT $pid; sleep 0.05; kill -STOP $pid; sleep 4.3");
+        machine.check("kill -9 " + (withSpare ? "$heir $pid" : "$pid"));
+        double age = resetAge(machine, beganNs);
+        holds("reset within its limit", withSpare ? age > 14 && age <= 16 : age <= 14);
     }
 
     private static void isUpgraded(Machine machine) {

@@ -78,6 +78,9 @@ public final class Run {
     public Run(Schedule schedule, boolean tracing) {
         this.schedule = schedule;
         this.cell = new SimCell(schedule.configs(), schedule.seed(), tracing, schedule.spareStorages());
+        int[] leastSeconds = {0, 1, 1, 2};
+        cell.hosts()
+                .forEach(host -> host.leastWatchdogSeconds = leastSeconds[(int) (schedule.seed() + host.index) & 3]);
         recovery = schedule.recovers() ? new SimRecovery(cell) : null;
         rest = new Rest(cell, recovery);
     }

@@ -12,6 +12,10 @@ final class ProofMutants {
                 driftIgnored(),
                 oneWatchdogPeriod(),
                 closeFeedIgnored(),
+                loweringAssumed(),
+                loweredWithoutMargin(),
+                spareAssumed(),
+                loweredTooLate(),
                 leadAssumed(),
                 lateResetIgnored(),
                 ageNotCapped(),
@@ -61,6 +65,30 @@ final class ProofMutants {
         return Mutant.of("close-feed-ignored", "T_takeover")
                 .shared("config/TakeoverTime.java", "long thirdNs = resetNs - leadNs;", "long thirdNs = 0;")
                 .shownBy("CLOSE");
+    }
+
+    private static Mutant loweringAssumed() {
+        return Mutant.of("lowering-assumed", "T_takeover")
+                .core("WatchdogStatus.java", "leastNs = seen.leastNs();", "leastNs = Optional.of(1_000_000_000L);")
+                .shownBy("CLOSE");
+    }
+
+    private static Mutant loweredWithoutMargin() {
+        return Mutant.of("lowered-without-margin", "T_takeover")
+                .shared("config/TakeoverTime.java", "withDrift(onceNs, rho) + marginNs", "onceNs")
+                .shownBy("lowered-slow-reset");
+    }
+
+    private static Mutant spareAssumed() {
+        return Mutant.of("spare-assumed", "T_takeover")
+                .shared("config/TakeoverTime.java", "withDrift(everNs, rho)", "onceNs")
+                .shownBy("lowered-both-killed");
+    }
+
+    private static Mutant loweredTooLate() {
+        return Mutant.of("lowered-too-late", "T_takeover")
+                .model("SimKeeper.java", " && latestNs + 2 * ns <= everNs()", "")
+                .shownBy("lowered-both-killed");
     }
 
     private static Mutant leadAssumed() {

@@ -100,7 +100,7 @@ public final class Injector {
                 host.keeper.stop(fault.other() > 0);
                 host.after(fault.forNs(), host.keeper::resume);
             }
-            case KEEPER_DEATH -> host.keeper.die();
+            case KEEPER_DEATH -> host.keeper.kill(cell.time.nowNs() / SimCell.MILLI % 2 == 0);
             case LANE_DEATH -> host.workers.get(fault.other()).kill();
             case VM_STOPS -> stopVm(host);
             case CONFIG_CHANGE -> host.reconfigure(ConfigChange.values()[fault.other()], fault.forNs());

@@ -54,6 +54,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 ProofAttacks.all(),
                 SurvivorAttacks.all(),
                 TimeAttacks.all(),
+                LoweredTimeoutAttacks.all(),
                 RecordAttacks.all(),
                 PermitAttacks.all(),
                 LeftoverAttacks.all(),

@@ -55,15 +55,25 @@ public final class Stage {
     }
 
     Stage(List<CellConfig> configs, long seed, boolean standIns, int spareStorages) {
+        this(configs, seed, standIns, spareStorages, 0);
+    }
+
+    private Stage(List<CellConfig> configs, long seed, boolean standIns, int spareStorages, int leastSeconds) {
         cell = new SimCell(configs, seed + ROLL.get(), PRINTS.get(), spareStorages);
         cell.standIns = standIns;
         cell.tickNs = 25 * SimCell.MILLI;
         cell.ssh.lost = 0;
         cell.failedStarts = 0;
+        cell.hosts().forEach(host -> host.leastWatchdogSeconds = leastSeconds);
         cell.powerOnAll();
         look();
         run(6_000);
         cell.hosts().forEach(host -> host.sshOpen = true); // only where a shell is configured does anybody use it
+    }
+
+    /** Its watchdogs take every timeout from so many seconds up. In other scripts they take only the configured one. */
+    static Stage lowering(List<CellConfig> configs, long seed, int leastSeconds) {
+        return new Stage(configs, seed, false, 0, leastSeconds);
     }
 
     private void look() {

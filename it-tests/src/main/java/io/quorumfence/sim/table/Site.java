@@ -61,6 +61,7 @@ final class Site {
         cell.quietTickNs = 250 * SimCell.MILLI;
         cell.ssh.lost = 0;
         cell.failedStarts = 0;
+        cell.hosts().forEach(host -> host.leastWatchdogSeconds = 1);
         cell.powerOnAll();
         run(6);
         cell.bootFloorNs = BOOT_SECONDS * SECOND;

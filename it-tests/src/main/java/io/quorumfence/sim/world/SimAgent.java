@@ -260,7 +260,8 @@ public final class SimAgent {
                 host.keeper.watchdogNs(),
                 host.keeper.leads(),
                 Optional.of(host.keeper.lateNs()),
-                idling.number(host.keeper.isIdle())));
+                idling.number(host.keeper.isIdle()),
+                host.keeper.leastNs()));
     }
 
     /** Pauses at once, or after some commands of a step to come. */

@@ -80,6 +80,9 @@ public final class SimHost {
     /** For one script outside of the failure model: nothing happens when it runs out. */
     public boolean watchdogBroken;
 
+    /** From its next boot on, the shortest timeout that its watchdog takes; 0 if it takes only one. */
+    public int leastWatchdogSeconds;
+
     /** How much longer than elsewhere the record is on its way to tmpfs. */
     public long tmpfsLagNs;
 

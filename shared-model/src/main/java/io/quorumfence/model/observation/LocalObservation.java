@@ -172,6 +172,8 @@ public sealed interface LocalObservation extends Observation {
      * @param leads the keeper stops feeding before the expiry, by the lead of this agent's configuration
      * @param lateNs how long after that timeout the device may reset the host; empty in older journals
      * @param idleNumber not 0, and present while the watchdog idles or may begin to. It then resets nothing in time
+     * @param leastNs present while the keeper has a spare, and lowers the timeout as the lease ages: the shortest one,
+     *     which the device has taken in a trial
      */
     record KeeperSeen(
             boolean feeding,
@@ -179,7 +181,8 @@ public sealed interface LocalObservation extends Observation {
             long watchdogNs,
             boolean leads,
             Optional<Long> lateNs,
-            Optional<Long> idleNumber)
+            Optional<Long> idleNumber,
+            Optional<Long> leastNs)
             implements LocalObservation {}
 
     /** From an operator's command, or from a peer that has had it. */

@@ -110,7 +110,9 @@ public final class ConfigCommand implements Runnable {
             return "watchdog deadline = (self " + DurationText.of(d.self()) + " + act " + act + " + 2 * watchdog "
                     + DurationText.of(d.watchdog()) + ") * (1 + rho) / (1 - rho) + published margin "
                     + DurationText.of(margin) + " = "
-                    + DurationText.of(read.budget().takeover()) + ", rho " + cell.rhoPpm() + " ppm";
+                    + DurationText.of(read.budget().takeover()) + ", rho " + cell.rhoPpm() + " ppm; "
+                    + DurationText.of(Duration.ofNanos(TakeoverTime.shortestNs(cell)))
+                    + " if the keeper can lower the watchdog's timeout to 1s";
         }
 
         private static JsonObject json(AgentConfigFile.Explained read) {

@@ -42,7 +42,7 @@ final class TwoHostCheck {
                 "if a storage runs on these hosts or fails over with one, time that failover, and set deadlines.self "
                         + DurationText.of(slack) + " above it, such as "
                         + DurationText.of(Duration.ofMinutes(1).plus(slack))
-                        + " for a minute; a failover then takes that lease plus " + proofSeconds
+                        + " for a minute; a failover then takes that lease plus at most " + proofSeconds
                         + "s. See docs/guide/fencing.md#two-hosts"));
     }
 }

@@ -5,6 +5,7 @@ import io.quorumfence.config.Deadlines;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.WatchdogKind;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -50,8 +51,11 @@ record IncarnationTerms(Deadlines deadlines, SelfFenceAction action, WatchdogKin
                 WatchdogKind.valueOf(words[WORDS - 1]));
     }
 
-    /** The configuration under these terms. */
+    /** The configuration under these terms. The keeper enforces no margin, so a shorter one applies at once. */
     CellConfig in(CellConfig config) {
-        return config.under(deadlines, action, watchdog);
+        Deadlines d = deadlines;
+        Duration margin = Collections.min(List.of(d.margin(), config.deadlines().margin()));
+        return config.under(
+                new Deadlines(d.beat(), d.suspect(), d.self(), d.act(), d.watchdog(), margin), action, watchdog);
     }
 }

@@ -43,10 +43,14 @@ final class KeeperPage {
     static final int LEAD_NS = 208;
     static final int IDLE_REQUEST = 216;
     static final int TESTED_UNTIL_NS = 224;
+    static final int FRESH_NS = 232;
+    static final int LEAST_MS = 240;
     static final long FLAG_OPEN = 1;
     static final long FLAG_NOWAYOUT = 8;
     static final long FLAG_LEADS = 16;
     static final long FLAG_IDLE = 32;
+    static final long FLAG_LOWERS = 64;
+    static final long FLAG_SPARE = 128;
     static final long BOOT_BY_WATCHDOG = 2;
 
     private static final int IDENTITY_SIZE = 32;

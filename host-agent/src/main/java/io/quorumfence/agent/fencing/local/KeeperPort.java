@@ -29,6 +29,7 @@ public final class KeeperPort {
     private static final long RESTART_PAUSE_NS = Duration.ofSeconds(2).toNanos();
 
     private static final long HELD = KeeperPage.FLAG_OPEN | KeeperPage.FLAG_IDLE;
+    private static final long LOWERS = KeeperPage.FLAG_LOWERS | KeeperPage.FLAG_SPARE;
 
     private final KeeperSpec spec;
     private final NanoClock clock;
@@ -38,6 +39,7 @@ public final class KeeperPort {
     private final WatchdogIdling idling = new WatchdogIdling();
     private long lastStartNs;
     private boolean leadAsked;
+    private long freshNs;
     private WatchdogMeasurement measured = WatchdogMeasurement.NONE;
 
     private KeeperPort(KeeperSpec spec, NanoClock clock, KeeperPage page, KeeperStarter starter) {
@@ -82,6 +84,14 @@ public final class KeeperPort {
     public void askForLead(long leadNs) {
         page.store(KeeperPage.LEAD_NS, leadNs);
         leadAsked = true;
+    }
+
+    /**
+     * Asks the keeper to lower the watchdog's timeout from this long before the expiry on, unless the device is known
+     * to be late. {@link #poll} passes the request on, and tells whether the keeper and the device obey.
+     */
+    public void askToLower(long beforeExpiryNs) {
+        freshNs = beforeExpiryNs;
     }
 
     /** Makes {@link #poll} report how late the device was in its last test. Call before the first poll. */
@@ -158,13 +168,20 @@ public final class KeeperPort {
         startIfDead(words);
         boolean feeding = isAlive(words) && (flags & HELD) != 0;
         long lateMs = measured.lateMs(page.identity(), words.watchdogMs());
+        // Never taken back, because peers may count on it until their next sign of this host.
+        if (feeding && lateMs == 0 && freshNs > 0) {
+            page.store(KeeperPage.FRESH_NS, freshNs);
+        }
+        boolean lowers = freshNs > 0 && (flags & LOWERS) == LOWERS;
+        long leastNs = Duration.ofMillis(page.load(KeeperPage.LEAST_MS)).toNanos();
         return new KeeperSeen(
                 feeding,
                 words.keeperLatched(),
                 Duration.ofMillis(words.watchdogMs()).toNanos(),
                 leadAsked && page.has(KeeperPage.FLAG_LEADS),
                 Optional.of(Duration.ofMillis(lateMs).toNanos()),
-                idling.number((flags & KeeperPage.FLAG_IDLE) != 0));
+                idling.number((flags & KeeperPage.FLAG_IDLE) != 0),
+                lowers ? Optional.of(leastNs) : Optional.empty());
     }
 
     /** What is known of the watchdog itself. */

@@ -105,7 +105,8 @@ class FrozenAnswersTest {
 
     @Test
     void stopsItsVmsInsteadWhileOneIsStarting() {
-        step(new LocalObservation.KeeperSeen(true, 0, 2 * SECOND, false, Optional.empty(), Optional.empty()));
+        step(new LocalObservation.KeeperSeen(
+                true, 0, 2 * SECOND, false, Optional.empty(), Optional.empty(), Optional.empty()));
         step(new LocalObservation.VmsListed(List.of(), true, true, true, true, 0));
 
         assertThat(tick(3 * SECOND)).hasAtLeastOneElementOfType(LocalCommand.StopVms.class);
@@ -114,7 +115,8 @@ class FrozenAnswersTest {
     @ParameterizedTest
     @CsvSource({"1, false", "5000, true"})
     void aRefusedFreezeOwesAResetOnlyAfterTheHostHasGivenUp(long afterMs, boolean isOwed) {
-        step(new LocalObservation.KeeperSeen(true, 0, 2 * SECOND, false, Optional.empty(), Optional.empty()));
+        step(new LocalObservation.KeeperSeen(
+                true, 0, 2 * SECOND, false, Optional.empty(), Optional.empty(), Optional.empty()));
         assertThat(tick(3 * SECOND)).hasAtLeastOneElementOfType(LocalCommand.FreezeVms.class);
         nowNs += afterMs * Timing.MILLI;
 
@@ -125,7 +127,8 @@ class FrozenAnswersTest {
 
     private void freeze(Promise... promises) {
         state = start(List.of(promises));
-        step(new LocalObservation.KeeperSeen(true, 0, 2 * SECOND, false, Optional.empty(), Optional.empty()));
+        step(new LocalObservation.KeeperSeen(
+                true, 0, 2 * SECOND, false, Optional.empty(), Optional.empty(), Optional.empty()));
         assertThat(tick(3 * SECOND)).hasAtLeastOneElementOfType(LocalCommand.FreezeVms.class);
         step(new EffectObservation.FreezeFinished(true, ""));
     }

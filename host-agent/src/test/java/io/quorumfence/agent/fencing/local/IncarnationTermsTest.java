@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
@@ -55,6 +56,22 @@ class IncarnationTermsTest {
         assertThat(state.holdTerms(edited, page(5_000)))
                 .as("and the one after it too")
                 .isEqualTo(before);
+    }
+
+    @Test
+    void aShorterMarginAppliesToAnArmedIncarnation() throws Exception {
+        lived();
+        CellConfig now = config(Profile.NORMAL, SelfFenceAction.STOP_VMS);
+        Deadlines d = now.deadlines();
+        Deadlines longer = new Deadlines(
+                d.beat(),
+                d.suspect(),
+                d.self(),
+                d.act(),
+                d.watchdog(),
+                d.margin().plusSeconds(2));
+        state.holdTerms(now.under(longer, now.action(), now.watchdog()), page(5_000));
+        assertThat(state.holdTerms(now, page(5_000))).isEqualTo(now);
     }
 
     @Test

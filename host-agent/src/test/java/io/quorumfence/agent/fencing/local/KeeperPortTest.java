@@ -50,6 +50,24 @@ class KeeperPortTest {
     }
 
     @Test
+    void asksToLowerTheTimeoutOnlyOfADeviceThatIsNotLate() throws Exception {
+        try (RandomAccessFile reader = fifo()) {
+            KeeperPort keeper = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);
+            KeeperPage page = KeeperPage.map(run.resolve("keeper"));
+            keeper.askToLower(12 * SECOND);
+            keeper.allowFor(new WatchdogMeasurement("boot", 2_000, 4_000, ""));
+            Await.until("feeding", () -> keeper.poll().feeding());
+            assertThat(page.load(KeeperPage.FRESH_NS)).isZero();
+
+            keeper.allowFor(WatchdogMeasurement.NONE);
+            Await.until("feeding", () -> keeper.poll().feeding());
+            assertThat(page.load(KeeperPage.FRESH_NS)).isEqualTo(12 * SECOND);
+            assertThat(keeper.poll().leastNs()).as("this FIFO takes no timeout").isEmpty();
+            assertThat(reader.read()).isEqualTo('.');
+        }
+    }
+
+    @Test
     void aSecondAgentFindsTheSameKeeper() throws Exception {
         try (RandomAccessFile reader = fifo()) {
             KeeperPort first = KeeperPort.open(spec(WatchdogKind.FIFO_LAB), CLOCK);

@@ -187,7 +187,8 @@ class ExampleSitesTest {
 
     private static void assertStatesTheTimeOfTheProof(Site site) {
         for (AgentConfig agent : site.agents) {
-            long seconds = Duration.ofNanos(TakeoverTime.ns(agent.cell())).toSeconds();
+            long seconds =
+                    Duration.ofNanos(TakeoverTime.shortestNs(agent.cell())).toSeconds();
             assertThat(site.text).contains("proof takes " + seconds + " s");
         }
     }

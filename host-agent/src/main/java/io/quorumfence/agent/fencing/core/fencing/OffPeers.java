@@ -60,7 +60,10 @@ final class OffPeers {
         }
     }
 
-    /** A device may report off a status gap early. The host behind it must not be able to prove this one meanwhile. */
+    /**
+     * A device may report off a status gap early. The host behind it must not be able to prove this one meanwhile.
+     * {@link TakeoverTime#lowered} keeps room for every gap that passes here.
+     */
     private boolean isUsable(HostId host) {
         return s.config.ladder().of(host).powered()
                 && devices.trust.isBelieved(host)

@@ -17,6 +17,7 @@ public final class WatchdogStatus {
     private long lateNs;
     private boolean leads;
     private Optional<Long> idleNumber = Optional.empty();
+    private Optional<Long> leastNs = Optional.empty();
 
     public WatchdogStatus(AgentContext context) {
         this.context = context;
@@ -55,12 +56,18 @@ public final class WatchdogStatus {
         return leads;
     }
 
+    /** The timeout to which the keeper lowers the device's as the lease ages, if peers may count on that. */
+    public Optional<Long> leastNs() {
+        return leastNs.filter(any -> leads && lateNs == 0);
+    }
+
     public void keeperSeen(LocalObservation.KeeperSeen seen) {
         fed = seen.feeding();
         timeoutNs = seen.watchdogNs();
         lateNs = seen.lateNs().orElse(0L);
         leads = seen.leads();
         idleNumber = seen.idleNumber();
+        leastNs = seen.leastNs();
     }
 
     public void report(WatchdogReported now, Out out) {

@@ -35,6 +35,13 @@ final class PublishedTerms {
                 counted && promised,
                 suspectNs(s),
                 marginNs(s, counted));
+        if (counted && s.watchdog.leastNs().isPresent()) {
+            terms = TakeoverTime.lowered(
+                    terms,
+                    s.config,
+                    s.watchdog.timeoutNs(),
+                    s.watchdog.leastNs().get());
+        }
         return (s.longLease.marksTerms() ? terms.markedAlone() : terms)
                 .withIdlePromise(!promised && IdlePromise.isPublished(s));
     }
