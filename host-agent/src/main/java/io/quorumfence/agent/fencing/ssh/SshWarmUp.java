@@ -69,8 +69,9 @@ final class SshWarmUp {
 
     private static void encrypt(FenceAttempt.Access access) {
         for (Factory.Named<Cipher> factory : access.config().getCipherFactories()) {
-            Cipher cipher = factory.create();
-            cipher.init(Cipher.Mode.Encrypt, new byte[KEY_ROOM], new byte[KEY_ROOM]);
+            if (!SshAlgorithms.isLastResort(factory)) {
+                factory.create().init(Cipher.Mode.Encrypt, new byte[KEY_ROOM], new byte[KEY_ROOM]);
+            }
         }
     }
 
