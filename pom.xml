@@ -287,6 +287,8 @@
             <compilerArgs>
               <arg>-Xlint:all,-classfile,-processing,-serial,-requires-automatic,-requires-transitive-automatic</arg>
               <arg>-parameters</arg>
+              <!-- Else the JVM generates classes for each concatenation, at its first use: in a start or a failover. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>

@@ -163,6 +163,7 @@ coordinator() {
   units coordinator reboot
   mkdir -p "$root/usr/bin" "$root/usr/share/doc/$package/examples" "$root/usr/lib/quorumfence/qf-coordinator-java"
   install -D "$here/bin/qf-java" "$root/usr/libexec/quorumfence/qf-coordinator-java"
+  cp "$here/bin/qf-classes" "$root/usr/libexec/quorumfence"
   cp "$here/bin/qf" "$root/usr/bin"
   cp "$home/conf/coordinator.yaml" "$home/conf/grafana/quorumfence.json" "$root/usr/share/doc/$package/examples"
   manual qf 1 "shows and manages Quorumfence cells" coordinator io.quorumfence.coordinator.cli.Qf help --all

@@ -1,4 +1,4 @@
-"""What a cell costs while nothing happens, and what its hook adds to a start."""
+"""What a cell costs while nothing happens, what its hook adds to a start, and how long its commands take."""
 import re
 import statistics
 import time
@@ -6,12 +6,14 @@ from collections import Counter, defaultdict
 from collections.abc import Callable
 from pathlib import Path
 
-from cell import COORDINATORS, HOSTS, Cell, Figures, read
+from cell import COORDINATORS, HOSTS, Cell, Figures, read, run
 from guests import Guests
 
 PROGRAMS = {"qf-lane": "children", "qf-keeper": "children", "qf-stand-in": "children", "libvirtd": "libvirtd",
             "corosync": "pacemaker", "pacemaker": "pacemaker"}
 HOOK_STARTS = 5
+STATUS_RUNS = 11
+START_RUNS = 5
 
 
 def ticks(process: str | Path) -> tuple[int, int]:
@@ -114,3 +116,48 @@ def hook(cell: Cell, guests: Guests, vm: str) -> Figures:
             took[operation].append((at - since) % 86400)
     sums = [round(1000 * sum(calls)) for calls in zip(*took.values())]
     return {"medianMs": statistics.median(sums), "ms": sums}
+
+
+def install_qf(cell: Cell) -> Path:
+    """Lays the coordinator's package out below the lab, and does what its installation does. Returns its qf."""
+    usr, scripts = cell.lab / "usr", cell.home / "packaging/bin"
+    for folder in ("bin", "libexec/quorumfence", "share/quorumfence", "lib/quorumfence/qf-coordinator-java"):
+        (usr / folder).mkdir(parents=True)
+    for module in ("coordinator", "host-agent"):
+        (usr / "share/quorumfence" / module).symlink_to(cell.home / module / "target")
+    for script, place in (("qf", "bin/qf"), ("qf-java", "libexec/quorumfence/qf-coordinator-java"),
+                          ("qf-classes", "libexec/quorumfence/qf-classes")):
+        if (scripts / script).exists():  # Release 0.6 has no archive of classes.
+            (usr / place).write_text(re.sub(r"/usr(?=/\w+/quorumfence)", str(usr), read(scripts / script)))
+            (usr / place).chmod(0o755)
+    if (scripts / "qf-classes").exists():
+        run(usr / "libexec/quorumfence/qf-classes")
+    return usr / "bin/qf"
+
+
+def cli(cell: Cell, vm: str) -> Figures:
+    """The first run of each command does not count. virsh starts the same VM on h1, through the same hook."""
+    token = cell.lab / "operate.token"
+    qf = ["env", f"QF_COORDINATOR=http://127.0.0.1:{read(cell.lab / 'coord1/relay.port').strip()}",
+          *([f"QF_TOKEN_FILE={token}"] if token.exists() else []), install_qf(cell)]
+
+    def took(*words: object) -> int:
+        began = time.monotonic()
+        run("sh", "-c", '"$@" || [ $? = 1 ]', "-", *qf, *words)  # 1: the cell is degraded
+        return round(1000 * (time.monotonic() - began))
+
+    def stopped(start: Callable[[], int]) -> int:
+        time.sleep(1.5)
+        cell.inside("h1", f"virsh destroy {vm}")
+        time.sleep(2.5)
+        return start()
+
+    def by_virsh() -> int:
+        timed = f"began=$(date +%s%3N); virsh -q start {vm} >&2; echo $(($(date +%s%3N) - began))"
+        return int(cell.inside("h1", timed))
+
+    status = [took("status") for _ in range(STATUS_RUNS + 1)][1:]
+    pairs = [(stopped(lambda: took("vm", "start", vm, "h1")), stopped(by_virsh)) for _ in range(START_RUNS + 1)][1:]
+    ours, virsh = zip(*pairs)
+    return {"statusMs": statistics.median(status), "startMs": statistics.median(ours) - statistics.median(virsh),
+            "status": status, "start": ours, "virsh": virsh}

@@ -18,13 +18,14 @@ from failovers import Failovers
 from guests import Guests, names
 
 HOME = Path(__file__).resolve().parents[2]
-PARTS = ["idle", "hook", "failover", "foreign", "deleted", "virsh", "pacemaker"]
+PARTS = ["idle", "cli", "hook", "failover", "foreign", "deleted", "virsh", "pacemaker"]
+BESIDE_BASELINE = {"idle", "cli"}
 
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser("qf bench full-hosts", description=__doc__)
     parser.add_argument("--vms", type=int, default=90, help="on each host; default 90")
-    parser.add_argument("--baseline", type=Path, metavar="DIR", help="a built checkout whose idle cost is measured too")
+    parser.add_argument("--baseline", type=Path, metavar="DIR", help="a built checkout that runs idle and cli too")
     parser.add_argument("--parts", default=",".join(PARTS), help="none, or some of the default %(default)s")
     parser.add_argument("--results", type=Path, metavar="DIR", default=HOME / "target/bench-runs/full-hosts",
                         help="gets results.jsonl and the logs; earlier results in it count for the table")
@@ -100,6 +101,7 @@ class Side:
 
         works: dict[str, Callable[[], Figures]] = {
             "idle": lambda: costs.idle(cell, options.settle, options.seconds, options.jfr),
+            "cli": lambda: costs.cli(cell, "h1-vm001"),
             "hook": lambda: costs.hook(cell, guests, "h1-vm001"),
             "failover": failovers.plain,
             "foreign": lambda: failovers.beside_foreign_images(options.foreign),
@@ -117,7 +119,8 @@ def main() -> int:
         signal.signal(ending, signal.default_int_handler)
     sides = [(Side("checkout", HOME, options), options.parts)] if options.parts else []
     if options.baseline:
-        sides.append((Side("baseline", options.baseline, options), {"idle"}))
+        sides.append((Side("baseline", options.baseline, options), options.parts & BESIDE_BASELINE
+                      or BESIDE_BASELINE))
     try:
         for side, parts in sides:
             side.measure(parts)

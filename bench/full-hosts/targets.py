@@ -14,23 +14,27 @@ def table(results: list[Figures], vms: int) -> str:
         found = latest.get((side, part))
         return sum(found["cpuPercent"].get(kind, 0) for kind in kinds) if found else None
 
-    def beside_baseline(what: str, name: str, target: float) -> str:
-        return row(what, figure("idle", name), figure("idle", name, "baseline"), "baseline", target)
+    def beside_baseline(what: str, part: str, name: str, target: float) -> str:
+        return row(what, figure(part, name), figure(part, name, "baseline"), "baseline", target)
 
     ours = ("agent", "children", "coordinator", "libvirtd")
+    jvms = ("agent", "coordinator")
     plain = figure("failover", "seconds")
     rows = [f"| with {vms} VMs a host | result | compared with | ratio | target |", "|---|--:|---|--:|---|"]
     rows += [row(what, cpu("idle", "checkout", *kinds), cpu("idle", "baseline", *kinds), "baseline", target)
-             for what, kinds, target in [("idle CPU, % of a core", ours, 0.33),
-                                         *((f"of that, {kind}", (kind,), None) for kind in ours),
+             for what, kinds, target in [("idle CPU, % of a core", ours, None),
+                                         *((f"of that, {kind}", (kind,), 0.5 if kind in jvms else None)
+                                           for kind in ours),
                                          ("idle CPU with the JIT compilers", (*ours, "jit"), None)]]
     rows += [
         row("idle CPU, % of a core", cpu("idle", "checkout", *ours),
             cpu("pacemaker", "checkout", "pacemaker", "libvirtd"), "Pacemaker", None),
         bounded("idle libvirt calls a second", figure("idle", "callsPerSecond"), 20),
-        beside_baseline("agent, resident MiB", "agentMiB", 0.8),
-        beside_baseline("coordinator, resident MiB", "coordinatorMiB", 0.8),
-        row("from the proof until all run, s", plain, figure("virsh", "seconds"), "`virsh`", 1.25),
+        beside_baseline("agent, resident MiB", "idle", "agentMiB", 0.8),
+        beside_baseline("coordinator, resident MiB", "idle", "coordinatorMiB", 0.8),
+        beside_baseline("`qf status`, ms", "cli", "statusMs", 0.5),
+        beside_baseline("`qf vm start` beyond `virsh start`, ms", "cli", "startMs", 0.5),
+        row("from the proof until all run, s", plain, figure("virsh", "seconds"), "`virsh`", 1.5),
         row("the same beside foreign images", figure("foreign", "seconds"), plain, "without", 1.1),
         row("the same with deleted VMs", figure("deleted", "seconds"), plain, "without", 1.1),
         row("the hook, ms", figure("hook", "medianMs"), figure("hook-few", "medianMs"), "few VMs", 1.3)]

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns a call about one VM into an intent, and words its state as the answer. Belongs to the gate's loop. */
 final class IntentApi {
-    private static final long LOOK_MS = 50;
+    private static final long LOOK_MS = 20;
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final Duration WAIT_MAX = Duration.ofMinutes(5);
     /** For the stop of a VM that does not run, where a 200 is final. */

@@ -69,31 +69,53 @@ public final class Qf implements Runnable {
     final Map<String, String> environment;
     private @Nullable CoordinatorClient client;
 
-    private Qf(Map<String, String> environment) {
+    /** Null where the parser's streams count. */
+    private final @Nullable Streams streams;
+
+    private record Streams(PrintWriter out, PrintWriter err) {}
+
+    private Qf(Map<String, String> environment, @Nullable Streams streams) {
+        this.streams = streams;
         this.environment = environment;
         credentials = new Credentials(environment);
     }
 
     public static void main(String[] args) {
-        // Before the first logger: what qf has to say is on its own lines.
+        silenceLogs();
+        System.exit(execute(
+                Credentials.withHome(System.getenv()),
+                new PrintWriter(System.out, true, StandardCharsets.UTF_8),
+                new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+                args));
+    }
+
+    /** Returns the exit code. A plain qf status has nothing to parse, and the parser would take half of its time. */
+    static int execute(Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
+        try {
+            if (!List.of(args).equals(List.of("status"))) {
+                return command(environment, args).execute(args);
+            }
+            StatusCommand status = new StatusCommand();
+            status.qf = new Qf(environment, new Streams(out, err));
+            return status.run();
+        } catch (RuntimeException e) {
+            return faultOf(e).report(out, err, asksForJson(List.of(args)));
+        }
+    }
+
+    /** Comes before the first logger: what qf has to say is on its own lines. */
+    static void silenceLogs() {
         // Configuring Logback only to silence it would take a third of the run.
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         System.setProperty("slf4j.internal.verbosity", "WARN");
+        System.setProperty("vertx.logger-delegate-factory-class-name", "io.vertx.core.logging.SLF4JLogDelegateFactory");
         LoggerFactory.getILoggerFactory();
         System.clearProperty("slf4j.provider"); // the agent's commands keep their warnings
-        try {
-            System.exit(command(Credentials.withHome(System.getenv()), args).execute(args));
-        } catch (CliFault fault) {
-            System.exit(fault.report(
-                    new PrintWriter(System.out, true, StandardCharsets.UTF_8),
-                    new PrintWriter(System.err, true, StandardCharsets.UTF_8),
-                    asksForJson(List.of(args))));
-        }
     }
 
     /** The command line, for the main and for tests that give it their own streams. */
     static CommandLine command(Map<String, String> environment, String... args) {
-        return CommandTree.of(new Qf(environment), args)
+        return CommandTree.of(new Qf(environment, null), args)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .setParameterExceptionHandler(
@@ -142,10 +164,7 @@ public final class Qf implements Runnable {
                     .or(() -> Optional.ofNullable(environment.get(COORDINATOR))
                             .map(text -> Coordinators.named(COORDINATOR, text)))
                     .orElseGet(() -> Coordinators.found(credentials));
-            client = new CoordinatorClient(
-                    coordinators,
-                    credentials,
-                    note -> spec.commandLine().getErr().println("qf: " + note));
+            client = new CoordinatorClient(coordinators, credentials, note -> err().println("qf: " + note));
         }
         return client;
     }
@@ -169,11 +188,11 @@ public final class Qf implements Runnable {
 
     /** Where results go. */
     PrintWriter out() {
-        return spec.commandLine().getOut();
+        return streams == null ? spec.commandLine().getOut() : streams.out;
     }
 
     /** Where progress goes. */
     PrintWriter err() {
-        return spec.commandLine().getErr();
+        return streams == null ? spec.commandLine().getErr() : streams.err;
     }
 }

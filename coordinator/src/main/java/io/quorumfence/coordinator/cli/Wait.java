@@ -14,6 +14,10 @@ final class Wait {
     static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private static final long LOOK_MS = 500;
+    /** Short work is looked at more often, so that the looks add little to it. */
+    private static final long FIRST_LOOK_MS = 30;
+
+    private static final int LOOKS_PER_WAIT = 16;
     /** Longer than a coordinator needs to hear from the agents after a restart. */
     private static final long BLIND_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -49,7 +53,7 @@ final class Wait {
     /** Looks until the work is done, has been stuck for the time of {@code patience}, or the limit is over. */
     <T> Look<T> until(Duration patience, Supplier<Look<T>> look) throws InterruptedException {
         ProgressPace progress = new ProgressPace();
-        for (long movedNs = System.nanoTime(); ; Thread.sleep(Math.max(LOOK_MS, together * 50L))) {
+        for (long movedNs = System.nanoTime(); ; Thread.sleep(pauseMs())) {
             Look<T> now = look.get();
             long nowNs = System.nanoTime();
             if (now.exit == Exit.PENDING) {
@@ -62,6 +66,11 @@ final class Wait {
             }
             progress.show(qf, together == 1 ? now.progress : List.of());
         }
+    }
+
+    private long pauseMs() {
+        long shareMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNs) / LOOKS_PER_WAIT;
+        return together > 1 ? Math.max(LOOK_MS, together * 50L) : Math.min(LOOK_MS, Math.max(FIRST_LOOK_MS, shareMs));
     }
 
     /** Waits for the outcome of the intent that the answer names, at any coordinator. */

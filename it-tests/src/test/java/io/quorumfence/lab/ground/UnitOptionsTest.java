@@ -21,11 +21,10 @@ class UnitOptionsTest {
     }
 
     @Test
-    void aBenchmarksCoordinatorHasTheOptimisingCompiler() {
+    void aBenchmarksCoordinatorHasTheOptionsOfItsUnit() {
         Path config = Path.of("coordinator.yaml");
-        assertThat(Checkout.find().coordinatorCommand(config)).contains("-XX:TieredStopAtLevel=1");
+        assertThat(Checkout.find().coordinatorCommand(config)).doesNotContain("-XX:MaxHeapFreeRatio=40");
         assertThat(Checkout.find().withPackagedJvm().coordinatorCommand(config))
-                .contains("-XX:+UseSerialGC")
-                .doesNotContain("-XX:TieredStopAtLevel=1");
+                .contains("-XX:+UseSerialGC", "-XX:MaxHeapFreeRatio=40");
     }
 }
