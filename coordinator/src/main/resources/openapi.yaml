@@ -1047,6 +1047,7 @@ paths:
       summary: Each coordinator's own report of each event, for other coordinators to copy
       parameters:
         - {name: after, in: query, description: The previous answer's next, schema: {type: string}}
+        - {name: Prefer, in: header, description: With wait=4 an empty answer waits up to 4 s for a report, schema: {type: string}}
       responses:
         "200":
           description: Up to 500 reports, from the beginning if after is missing or unknown

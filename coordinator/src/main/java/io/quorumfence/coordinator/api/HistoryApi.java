@@ -4,12 +4,14 @@ import io.quorumfence.coordinator.gate.GateLoop;
 import io.quorumfence.coordinator.history.History;
 import io.quorumfence.coordinator.protocol.Event;
 import io.quorumfence.coordinator.protocol.IncidentSummary;
+import io.quorumfence.coordinator.protocol.Peer;
 import io.quorumfence.coordinator.protocol.json.ApiReader;
 import io.quorumfence.coordinator.status.IncidentSummaries;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -31,11 +33,28 @@ public final class HistoryApi {
 
     public void mount(Router router) {
         Bodies.get(router, "/v1/incidents", this::incidents);
-        router.get("/v1/peer/reports")
-                .handler(request -> page(
-                        request,
-                        limit -> history.reportsAfter(
-                                Objects.requireNonNullElse(request.queryParams().get("after"), ""))));
+        router.get("/v1/peer/reports").handler(request -> page(request, limit -> reports(request)));
+    }
+
+    /** A caller that is up to date may wait for the next report. */
+    private Future<Peer.Reports> reports(RoutingContext request) {
+        String after = Objects.requireNonNullElse(request.queryParams().get("after"), "");
+        if (!Peer.WAIT.equals(request.request().getHeader(Peer.PREFER))) {
+            return history.reportsAfter(after);
+        }
+        Promise<Boolean> written = Promise.promise();
+        Runnable wake = () -> written.tryComplete(true);
+        history.listen(wake);
+        long timer = request.vertx().setTimer(Peer.WAIT_MS, id -> written.tryComplete(false));
+        return history.reportsAfter(after)
+                .compose(page -> !page.next().equals(after)
+                        ? Future.succeededFuture(page)
+                        : written.future()
+                                .compose(isNew -> isNew ? history.reportsAfter(after) : Future.succeededFuture(page)))
+                .andThen(done -> {
+                    history.ignore(wake);
+                    request.vertx().cancelTimer(timer);
+                });
     }
 
     private void incidents(RoutingContext request) throws Refused {

@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 final class CoordinatorWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorWatch.class);
     private static final long PAUSE_MS = 2_000;
+    /** While all coordinators answer the call for their tokens, their health is asked for only in every so many rounds. */
+    private static final int CALM_ROUNDS = 4;
+
     private static final int LIMIT_MS = 5_000;
 
     private final Vertx vertx;
@@ -35,6 +38,7 @@ final class CoordinatorWatch {
     private final Peers peers;
     private final WebClient client;
     private volatile List<Answer> answers = List.of();
+    private long rounds;
 
     /** @param cells those of which it hears an agent */
     private record Answer(URI address, List<String> cells) {}
@@ -54,16 +58,28 @@ final class CoordinatorWatch {
     }
 
     void watch(Path list) {
+        boolean isDue = rounds++ % CALM_ROUNDS == 0;
         vertx.executeBlocking(() -> read(list), false)
                 .compose(addresses -> {
-                    Future<?> identified = peers.update(addresses);
-                    return Future.all(addresses.stream().map(this::ask).toList())
-                            .eventually(() -> identified);
+                    boolean isCalm = !isDue && areAllServing(addresses);
+                    Future<Boolean> identified = peers.update(addresses, !isCalm);
+                    return isCalm
+                            ? identified.compose(all -> all ? Future.succeededFuture(answers) : askAll(addresses))
+                            : askAll(addresses).eventually(() -> identified);
                 })
                 .onComplete(round -> {
-                    answers = round.succeeded() ? List.copyOf(round.result().<Answer>list()) : List.of();
+                    answers = round.succeeded() ? round.result() : List.of();
                     vertx.setTimer(PAUSE_MS, timer -> watch(list));
                 });
+    }
+
+    private boolean areAllServing(List<URI> addresses) {
+        return answers.stream().map(Answer::address).toList().equals(addresses)
+                && answers.stream().noneMatch(answer -> answer.cells.isEmpty());
+    }
+
+    private Future<List<Answer>> askAll(List<URI> addresses) {
+        return Future.all(addresses.stream().map(this::ask).toList()).map(all -> List.copyOf(all.<Answer>list()));
     }
 
     CoordinatorCensus of(CellId cell) {

@@ -10,6 +10,7 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.wire.api.AgentRequests;
 import io.quorumfence.wire.api.AgentResponses.Decided;
+import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -27,8 +28,10 @@ import io.vertx.ext.web.client.WebClient;
 import io.vertx.ext.web.client.WebClientOptions;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -40,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * failed is a value. Belongs to one event loop, on which the answers arrive.
  */
 public final class AgentCalls {
+    /** Reading so much costs less than handing it to a worker. */
+    private static final int SMALL_BYTES = 4096;
+
     private final Vertx vertx;
     private final TlsFiles tls;
     private final Map<AgentAddress, NetworkRoute> routes;
@@ -50,6 +56,7 @@ public final class AgentCalls {
     private final Map<AgentAddress, StatusLine> lines = new HashMap<>();
     private final Map<CellId, KnownParts> parts = new HashMap<>();
     private final Map<AgentAddress, Integer> out = new HashMap<>();
+    private final Set<Class<?>> prepared = new HashSet<>();
 
     public AgentCalls(Vertx vertx, TlsFiles tls, AgentLimits limits, LongSupplier clockNs) {
         this(vertx, tls, limits, clockNs, new HashMap<>());
@@ -262,12 +269,25 @@ public final class AgentCalls {
         return sent.timeout(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Anything but HTTP 200 fails. The answer may hold a whole catalog, so a worker reads it. */
+    /** Anything but HTTP 200 fails. The answer may hold a whole catalog, so a worker reads all but small ones. */
     public <Q extends Record, A extends Record> Future<A> post(
             AgentAddress agent, AgentEndpoint<Q, A> endpoint, Q body, long timeoutMs) {
         return send(agent, HttpMethod.POST, endpoint.path(), timeoutMs, body)
                 .compose(response -> response.statusCode() == 200
-                        ? vertx.executeBlocking(() -> Answers.read(response, endpoint.answer()), false)
+                        ? read(response, endpoint.answer())
                         : Future.failedFuture("HTTP " + response.statusCode() + Answers.problemText(response)));
+    }
+
+    private <A extends Record> Future<A> read(HttpResponse<Buffer> response, Class<A> type) {
+        // The first answer of a type loads its classes.
+        if (response.body() == null || response.body().length() > SMALL_BYTES || !prepared.contains(type)) {
+            return vertx.executeBlocking(() -> Answers.read(response, type), false)
+                    .onSuccess(any -> prepared.add(type));
+        }
+        try {
+            return Future.succeededFuture(Answers.read(response, type));
+        } catch (InvalidMessage e) {
+            return Future.failedFuture(e);
+        }
     }
 }

@@ -55,7 +55,7 @@ public final class NetworkRoute {
     }
 
     /** The same for a request that the machine may keep for so long before it answers. */
-    <T> Future<T> read(Function<String, Future<T>> attempt, long waitMs) {
+    public <T> Future<T> read(Function<String, Future<T>> attempt, long waitMs) {
         boolean triesFirst = current != 0 && System.nanoTime() - firstTriedNs >= RETURN_NS;
         Call<T> call = new Call<>(attempt);
         call.hedge(triesFirst ? 0 : current, Math.min(2 * patienceMs, Math.max(patienceMs, 2 * latestMs)), waitMs);

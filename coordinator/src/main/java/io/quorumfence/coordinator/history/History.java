@@ -21,8 +21,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -114,6 +116,7 @@ public final class History implements GateListener {
     private final List<Remembered> finalVerdicts;
     private final BlockingQueue<Job> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final AtomicLong lost = new AtomicLong();
+    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
     private final Thread thread;
     private volatile String trouble = "";
     /** Since old rows were deleted; of the history's thread. */
@@ -254,10 +257,20 @@ public final class History implements GateListener {
         write(db -> ReportTable.add(db, page.reports(), peer.toString(), page.next()));
     }
 
+    /** Runs the listener at each write from now on, which every later read shows. It must not block. */
+    public void listen(Runnable written) {
+        listeners.add(written);
+    }
+
+    public void ignore(Runnable written) {
+        listeners.remove(written);
+    }
+
     private void write(Row row) {
         if (!queue.offer(new Job.Write(row))) {
             lost.incrementAndGet();
         }
+        listeners.forEach(Runnable::run);
     }
 
     /** The newest verdicts, newest first. */

@@ -50,7 +50,7 @@ public final class HistoryExchange {
         Future.fromCompletionStage(history.cursor(peer).toCompletionStage(), vertx.getOrCreateContext())
                 .compose(cursor -> cursor.equals(previous)
                         ? Future.succeededFuture(cursor)
-                        : page(peer, cursor).map(cursor))
+                        : page(peer, cursor, previous == null).map(cursor))
                 .onFailure(cause -> LOG.debug("no reports from {}: {}", peer, cause.getMessage()))
                 .onComplete(read -> {
                     if (read.succeeded() && !read.result().equals(previous)) {
@@ -61,8 +61,9 @@ public final class HistoryExchange {
                 });
     }
 
-    private Future<?> page(URI peer, String cursor) {
-        return peers.get(peer, "/v1/peer/reports?after=" + URLEncoder.encode(cursor, StandardCharsets.UTF_8))
+    private Future<?> page(URI peer, String cursor, boolean waits) {
+        String path = "/v1/peer/reports?after=" + URLEncoder.encode(cursor, StandardCharsets.UTF_8);
+        return (waits ? peers.await(peer, path) : peers.get(peer, path))
                 .compose(json ->
                         vertx.executeBlocking(() -> ofOwnCells(ApiReader.read(json, Peer.Reports.class)), false))
                 .andThen(page -> {

@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.access.PeerTokens;
 import io.quorumfence.coordinator.cell.AgentAddress;
 import io.quorumfence.coordinator.cell.NetworkRoute;
 import io.quorumfence.coordinator.config.CoordinatorList;
+import io.quorumfence.coordinator.protocol.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -71,12 +72,19 @@ public final class Peers {
         return addresses.stream().filter(address -> !tokens.isOwn(address)).toList();
     }
 
-    /** Takes the present list, and learns each coordinator's token and revocations. Never fails. */
-    public Future<?> update(List<URI> listed) {
+    /**
+     * Takes the present list, and learns each coordinator's token and revocations. Never fails.
+     *
+     * @param withOwn whether to ask the address at which this coordinator has found itself, too
+     * @return whether all have answered
+     */
+    public Future<Boolean> update(List<URI> listed, boolean withOwn) {
         addresses = List.copyOf(listed);
         tokens.retain(listed);
         routes.keySet().retainAll(listed);
-        return Future.all(listed.stream().map(this::identify).toList());
+        return Future.all((withOwn ? listed : others())
+                        .stream().map(this::identify).toList())
+                .map(all -> !all.list().contains(false));
     }
 
     /**
@@ -84,15 +92,25 @@ public final class Peers {
      * requires credentials refuses until its next {@link #update}.
      */
     public Future<JsonObject> get(URI address, String path) {
-        return read(client, address, path, Map.of("Authorization", "Bearer " + tokens.ownSecret()));
+        return read(client, address, path, Map.of("Authorization", "Bearer " + tokens.ownSecret()), 0);
+    }
+
+    /** The same for a route that may wait for news. */
+    public Future<JsonObject> await(URI address, String path) {
+        return read(
+                client,
+                address,
+                path,
+                Map.of("Authorization", "Bearer " + tokens.ownSecret(), Peer.PREFER, Peer.WAIT),
+                Peer.WAIT_MS);
     }
 
     /** The same for a public route, with the caller's client. */
     public Future<JsonObject> getPublic(WebClient with, URI address, String path) {
-        return read(with, address, path, Map.of());
+        return read(with, address, path, Map.of(), 0);
     }
 
-    private Future<?> identify(URI address) {
+    private Future<Boolean> identify(URI address) {
         return getPublic(client, address, "/v1/peer")
                 .map(identity -> {
                     tokens.accept(address, identity.getString("tokenHash", ""));
@@ -100,7 +118,8 @@ public final class Peers {
                             .learn(identity.getJsonArray("revoked", new JsonArray()).stream()
                                     .map(String::valueOf)
                                     .toList());
-                    return untrusted.remove(address);
+                    untrusted.remove(address);
+                    return true;
                 })
                 .onFailure(cause -> {
                     if (isUntrusted(cause) && untrusted.add(address)) {
@@ -111,7 +130,7 @@ public final class Peers {
                                 address);
                     }
                 })
-                .otherwiseEmpty();
+                .otherwise(false);
     }
 
     private static boolean isUntrusted(@Nullable Throwable cause) {
@@ -119,17 +138,20 @@ public final class Peers {
     }
 
     /** On any network, the certificate must name the listed address. */
-    private Future<JsonObject> read(WebClient with, URI address, String path, Map<String, String> headers) {
+    private Future<JsonObject> read(
+            WebClient with, URI address, String path, Map<String, String> headers, long waitMs) {
         int port =
                 address.getPort() >= 0 ? address.getPort() : address.getScheme().equals("https") ? 443 : 80;
         return routes.computeIfAbsent(address, this::route)
-                .read(machine -> {
-                    HttpRequest<Buffer> request = with.requestAbs(
-                            HttpMethod.GET, SocketAddress.inetSocketAddress(port, machine), address + path);
-                    headers.forEach(request::putHeader);
-                    return request.timeout(LIMIT_MS).send();
-                })
-                .timeout(LIMIT_MS, TimeUnit.MILLISECONDS)
+                .read(
+                        machine -> {
+                            HttpRequest<Buffer> request = with.requestAbs(
+                                    HttpMethod.GET, SocketAddress.inetSocketAddress(port, machine), address + path);
+                            headers.forEach(request::putHeader);
+                            return request.timeout(waitMs + LIMIT_MS).send();
+                        },
+                        waitMs)
+                .timeout(waitMs + LIMIT_MS, TimeUnit.MILLISECONDS)
                 .compose(answer -> answer.statusCode() == 200
                         ? Future.succeededFuture(new JsonObject(answer.body()))
                         : Future.failedFuture("HTTP " + answer.statusCode()));

@@ -7,6 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /** What coordinators read from each other to accept each other's calls, share revoked tokens and copy the history. */
 public final class Peer {
+    public static final long WAIT_MS = 4_000;
+    /** With this header and value, a request for {@link Reports} waits so long for the first one. */
+    public static final String PREFER = "Prefer";
+
+    public static final String WAIT = "wait=" + WAIT_MS / 1000;
+
     private Peer() {}
 
     /**

@@ -5,6 +5,7 @@ import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.cell.AgentCalls;
 import io.quorumfence.coordinator.cell.core.AgentReport;
 import io.quorumfence.coordinator.cell.core.CellView;
+import io.quorumfence.coordinator.cell.core.HostView;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.gate.GateListener;
 import io.quorumfence.coordinator.gate.GateLoop;
@@ -51,11 +52,15 @@ public final class RecoveryLoop implements GateListener {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryLoop.class);
     private static final long CALL_MS = 6_000;
     private static final long TICK_MS = 500;
+    private static final int RESTING_TICKS = 4;
     private static final long BATCH_MS = 25;
     /** A large failover asks for a step all the time, and its starts need the CPU of the coordinator's host. */
     private static final int PAUSE_PER_STEP = 9;
 
     private static final long POLL_PAUSE_MS = 100;
+    /** After a quiet time, so much of the pauses between polls, and between steps, is left out. */
+    private static final long BURST_MS = 800;
+
     private static final long LIMIT_REPEAT_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int EFFECT_LOOKS = 30;
     private static final String NO_DEFINITION =
@@ -68,6 +73,9 @@ public final class RecoveryLoop implements GateListener {
     private final Planner planner;
     private final RecoveryMetrics metrics;
     private final Map<HostId, Long> limitDueNs = new HashMap<>();
+    private final Map<HostId, Long> pollDueMs = new HashMap<>();
+    /** The hosts whose latest status is missing, or shows an alert or a suspicion. */
+    private final Set<HostId> troubled = new HashSet<>();
 
     /** The hosts and paths whose latest call has failed. */
     private final Set<List<?>> failing = new HashSet<>();
@@ -78,6 +86,7 @@ public final class RecoveryLoop implements GateListener {
     private List<VmStatus> statuses = List.of();
     private Risks risks = Risks.NONE;
     private Map<VmId, String> logged = Map.of();
+    private int restingTicks;
     private boolean isStepDue;
     private long nextStepNs;
     private long recordVersion;
@@ -105,7 +114,7 @@ public final class RecoveryLoop implements GateListener {
             // Connections of its own: long polls must not take the gate's.
             RecoveryLoop loop = new RecoveryLoop(vertx, gate, gateCalls.withOwnConnections(), cell, planner, meters);
             gate.listen(loop);
-            vertx.setPeriodic(TICK_MS, id -> loop.stepSoon());
+            vertx.setPeriodic(TICK_MS, id -> loop.tick());
             vertx.runOnContext(later -> config.cells()
                     .getOrDefault(cell, List.of())
                     .forEach(agent -> loop.poll(agent.host(), Cursor.START)));
@@ -263,11 +272,23 @@ public final class RecoveryLoop implements GateListener {
             recordVersion = record.version();
             stepSoon();
         }
+        boolean isCalm = report instanceof AgentReport.Answered answer
+                && answer.status().isFit()
+                && answer.status().alerts().isEmpty()
+                && answer.status().hosts().stream().noneMatch(HostView::suspected);
+        if (cell.equals(polled) && (isCalm ? troubled.remove(host) : troubled.add(host))) {
+            stepSoon();
+        }
     }
 
     private void poll(HostId host, Cursor cursor) {
         RecoveryCalls.Survey known = surveys.getOrDefault(host, RecoveryCalls.Survey.EMPTY);
-        call(host, RecoveryCalls.POLL, new RecoveryCalls.Poll(cursor, planner.alertsFor(host), known.measured()))
+        // An agent of 0.6 names no measurement, and would refuse both fields.
+        Boolean atRest = known.measured() != null && isAtRest() ? true : null;
+        call(
+                        host,
+                        RecoveryCalls.POLL,
+                        new RecoveryCalls.Poll(cursor, planner.alertsFor(host), known.measured(), atRest))
                 .map(report -> report.with(report.capacity().survey().withRowsOf(known.measured(), known)))
                 .onSuccess(report -> surveys.put(host, report.capacity().survey()))
                 .map(report -> gate.isStopped() ? report : take(host, cursor, report))
@@ -280,14 +301,23 @@ public final class RecoveryLoop implements GateListener {
                         vertx.setTimer(TICK_MS, id -> poll(host, cursor));
                     } else {
                         RecoveryCalls.Feed feed = report.result().feed();
-                        vertx.setTimer(feed.changes().isPartial() ? 1 : POLL_PAUSE_MS, id -> poll(host, feed.next()));
+                        vertx.setTimer(feed.changes().isPartial() ? 1 : pauseMs(host), id -> poll(host, feed.next()));
                     }
                 });
+    }
+
+    /** The pause joins the changes of a busy host. The few that one operator's command makes need not wait for it. */
+    private long pauseMs(HostId host) {
+        long nowMs = TimeUnit.NANOSECONDS.toMillis(gate.nowNs());
+        long dueMs = Math.max(pollDueMs.getOrDefault(host, 0L), nowMs - BURST_MS) + POLL_PAUSE_MS;
+        pollDueMs.put(host, dueMs);
+        return Math.max(1, dueMs - nowMs);
     }
 
     /** An exception in here counts as a failed poll. */
     private RecoveryCalls.Report take(HostId host, Cursor cursor, RecoveryCalls.Report report) {
         long before = planner.catalog().sequence();
+        boolean wasAtRest = planner.isAtRest();
         try {
             planner.reported(host, report, gate.nowNs());
             failing.remove(List.of(host));
@@ -298,7 +328,9 @@ public final class RecoveryLoop implements GateListener {
             throw bug;
         }
         tellMemoryLimit(host, cursor, report);
-        if (planner.catalog().sequence() != before || !planner.intents().areClosed()) {
+        if (planner.catalog().sequence() != before
+                || !planner.intents().areClosed()
+                || (wasAtRest && !planner.isAtRest())) {
             stepSoon();
         }
         return report;
@@ -327,15 +359,29 @@ public final class RecoveryLoop implements GateListener {
         }
     }
 
+    private boolean isAtRest() {
+        return planner.isAtRest() && troubled.isEmpty();
+    }
+
+    /** At rest a step only finds that nothing has changed, and whatever is urgent asks for one itself. */
+    private void tick() {
+        if (!isAtRest() || ++restingTicks % RESTING_TICKS == 0) {
+            stepSoon();
+        }
+    }
+
     private void stepSoon() {
         if (!isStepDue && !gate.isStopped()) {
             isStepDue = true;
             long pauseMs = Math.min(TICK_MS / 2, TimeUnit.NANOSECONDS.toMillis(nextStepNs - gate.nowNs()));
-            vertx.setTimer(Math.max(BATCH_MS, pauseMs), id -> {
+            vertx.setTimer(Math.max(planner.intents().areClosed() ? BATCH_MS : 1, pauseMs), id -> {
                 isStepDue = false;
                 long begunNs = gate.nowNs();
                 step();
-                nextStepNs = gate.nowNs() + PAUSE_PER_STEP * (gate.nowNs() - begunNs);
+                nextStepNs = Math.max(
+                                Math.min(nextStepNs, gate.nowNs()),
+                                gate.nowNs() - TimeUnit.MILLISECONDS.toNanos(BURST_MS))
+                        + PAUSE_PER_STEP * (gate.nowNs() - begunNs);
             });
         }
     }

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,8 @@ public final class RaisedAlertsFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaisedAlertsFile.class);
     private static final Duration PERIOD = Duration.ofMillis(500);
+    /** A change ends it. */
+    private static final Duration REST = Duration.ofHours(1);
     /** Loading Jackson must not compete with a new agent's first heartbeat. */
     private static final Duration FIRST = Duration.ofSeconds(5);
 
@@ -47,6 +50,8 @@ public final class RaisedAlertsFile {
     private final Set<Key> inherited = new LinkedHashSet<>();
     private Saved saved = new Saved(List.of());
     private boolean isLoaded;
+    private boolean isResting;
+    private volatile @Nullable Periodic saving;
 
     /** @param receivers must not block */
     public RaisedAlertsFile(Path directory, Consumer<DeliverAlert> receivers) {
@@ -56,8 +61,17 @@ public final class RaisedAlertsFile {
 
     public void start(LongSupplier clockNs) {
         long startNs = clockNs.getAsLong();
-        Periodic.every("raised-alerts", PERIOD, () -> step(clockNs.getAsLong() - startNs))
-                .runAfter(FIRST);
+        Periodic job = new Periodic("raised-alerts", () -> {
+            step(clockNs.getAsLong() - startNs);
+            return pause();
+        });
+        saving = job;
+        job.runAfter(FIRST);
+    }
+
+    private synchronized Duration pause() {
+        isResting = inherited.isEmpty() && saved.alerts().equals(List.copyOf(raised.values()));
+        return isResting ? REST : PERIOD;
     }
 
     public synchronized void deliver(DeliverAlert change) {
@@ -65,6 +79,10 @@ public final class RaisedAlertsFile {
         inherited.remove(Key.of(alert));
         raised.compute(Key.of(alert), (key, old) -> change.raised() ? alert : null);
         receivers.accept(change);
+        if (isResting && saving != null) {
+            isResting = false;
+            saving.runNow();
+        }
     }
 
     void load() {

@@ -28,10 +28,11 @@ final class ShutdownWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownWatch.class);
     private static final Duration PERIOD = Duration.ofMillis(250);
+    private static final Duration IDLE = Duration.ofSeconds(1);
 
     private final Path run;
     private final RecoveryRunner runner;
-    private final Periodic looks = Periodic.every("drain-request", PERIOD, this::look);
+    private final Periodic looks = new Periodic("drain-request", this::look);
     private @Nullable Future<HostCommand.Done> ready;
     private boolean powersOff;
 
@@ -45,7 +46,7 @@ final class ShutdownWatch {
         looks.runNow();
     }
 
-    private void look() {
+    private Duration look() {
         Path request = run.resolve(REQUEST);
         try {
             if (ready == null && Files.exists(request)) {
@@ -61,5 +62,6 @@ final class ShutdownWatch {
             looks.close();
             LOG.warn("VMs will not migrate when this host shuts down: cannot use {}: {}", run, Causes.of(e));
         }
+        return ready == null ? IDLE : PERIOD;
     }
 }

@@ -93,7 +93,7 @@ final class WriterWatch {
     }
 
     private List<ActiveQemu> read() throws IOException {
-        List<ActiveQemu> vms = files.active(name -> QemuUsage.of(name).isPresent());
+        List<ActiveQemu> vms = files.active(QemuUsage::runs);
         Set<Use> uses = vms.stream()
                 .flatMap(vm -> vm.images().stream()
                         .filter(image -> image.ids().isEmpty())

@@ -98,11 +98,15 @@ public final class RecoveryCalls {
      * catalog has changed, or after a second.
      *
      * @param measured the {@link HostUsage#serial} that the caller has, so that the report can leave its rows out
+     * @param atRest true if the caller follows nothing, so that the agent may wait twice as long
      */
     public record Poll(
-            Cursor cursor, List<Notice> alerts, @Nullable Long measured) {
+            Cursor cursor,
+            List<Notice> alerts,
+            @Nullable Long measured,
+            @Nullable Boolean atRest) {
         public Poll(Cursor cursor, List<Notice> alerts) {
-            this(cursor, alerts, null);
+            this(cursor, alerts, null, null);
         }
     }
 

@@ -301,6 +301,15 @@ public final class Planner {
                 && returns.areSettled(settings);
     }
 
+    /** Whether the latest step had nothing to do, and no command or host's trouble has come since. */
+    public boolean isAtRest() {
+        return isCurrent
+                && !rested.equals(Inputs.Stamp.NONE)
+                && intents.areClosed()
+                && losses.areSettled()
+                && reports.values().stream().allMatch(HostFindings::isCalm);
+    }
+
     /** Where the VMs of a host would go if it were lost now, in start order. Changes nothing. */
     public List<VmStatus> planLoss(HostId lost, CellFacts facts, long nowNs) {
         return LossPlans.plan(pass(facts.without(lost), nowNs), lost);

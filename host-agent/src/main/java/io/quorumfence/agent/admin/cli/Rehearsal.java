@@ -39,12 +39,13 @@ public final class Rehearsal implements Callable<Integer> {
         return 0;
     }
 
-    /** All of ours, and with them what they are built on. */
+    /** All of ours but the commands, and with them what they are built on. */
     private static void loadAll(Path jar) throws IOException, ClassNotFoundException {
         try (JarFile open = new JarFile(jar.toFile())) {
             List<String> classes = open.stream()
                     .map(entry -> entry.getName())
                     .filter(name -> name.endsWith(".class") && !name.contains("-info"))
+                    .filter(name -> !name.contains("/agent/admin/")) // A running agent maps the whole archive.
                     .map(name ->
                             name.substring(0, name.length() - ".class".length()).replace('/', '.'))
                     .toList();

@@ -427,10 +427,12 @@ public final class HostRecovery {
     private void poll(RecoveryCalls.Poll poll, Caller<Record> caller) {
         enableIf(true);
         relay(polledAlerts, poll.alerts());
+        boolean isAtRest = Boolean.TRUE.equals(poll.atRest()) && !isMovingVms() && !core.isShuttingDown();
+        long waitNs = (isAtRest ? 2 : 1) * Agenda.SECOND;
         agenda.await(
                 () -> isLoaded,
                 Agenda.YEARS,
-                () -> agenda.await(() -> hasNews(poll.cursor()), Agenda.SECOND, () -> {
+                () -> agenda.await(() -> hasNews(poll.cursor()) || (isAtRest && core.isShuttingDown()), waitNs, () -> {
                     RecoveryCalls.Feed feed = feeds.since(poll.cursor());
                     intents.expire(agenda.nowNs);
                     // Taken together with the feed, so that each start shows in one of the two.

@@ -1,21 +1,34 @@
 package io.quorumfence.agent.vm.core.step;
 
 import io.quorumfence.agent.vm.core.RecoveryCore;
+import io.quorumfence.model.RecurringJob;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls.Obstacle;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Keeps asking libvirt which of the cell's VMs it would refuse here. Without an answer, no VM is kept away. */
 final class Refusals {
+    /** After a change of the catalog, the answer fills up over some rounds. Later ones only watch the host. */
+    private static final int QUICK_ROUNDS = 5;
+
+    private static final int DEFINITIONS_PER_ROUND = 20;
+    private static final long REST_NS = 4 * Agenda.SECOND;
+
     private final Agenda agenda;
     private final RecoveryCore core;
 
     /** By definition, so that an owner's edit ends a refusal at once. */
     private HostCommand.Tried tried = new HostCommand.Tried(Map.of(), Map.of());
+
+    private long sequence = -1;
+    private long quickRounds;
 
     Refusals(Agenda agenda, RecoveryCore core) {
         this.agenda = agenda;
@@ -23,12 +36,34 @@ final class Refusals {
     }
 
     void begin() {
-        agenda.repeat(
-                "ask libvirt about the cell's VMs",
+        ask(agenda.watch(new RecurringJob("ask libvirt about the cell's VMs"), null, AlertCode.VM_LIST_INCOMPLETE));
+    }
+
+    private void ask(RecurringJob job) {
+        Catalog catalog = core.catalog.entries();
+        Set<String> definitions = wanted().flatMap(core::definitionsToStart).collect(Collectors.toSet());
+        if (catalog.sequence() != sequence) {
+            sequence = catalog.sequence();
+            quickRounds = QUICK_ROUNDS + definitions.size() / DEFINITIONS_PER_ROUND;
+        }
+        boolean isQuick = quickRounds-- > 0
+                || !tried.refused().isEmpty()
+                || !tried.denied().isEmpty();
+        Runnable again = () -> agenda.after(
                 Agenda.SECOND,
-                () -> new HostCommand.TryDefinitions(
-                        wanted().flatMap(core::definitionsToStart).collect(Collectors.toSet())),
-                this::take);
+                () -> agenda.await(() -> isQuick || catalog.sequence() != sequence, REST_NS, () -> ask(job)));
+        job.due(agenda.nowNs);
+        agenda.issue(
+                new HostCommand.TryDefinitions(definitions),
+                found -> {
+                    again.run();
+                    take(found);
+                    job.succeeded(agenda.nowNs);
+                },
+                failure -> {
+                    again.run();
+                    job.failed(failure.why(), agenda.nowNs);
+                });
     }
 
     private void take(HostCommand.Tried found) {

@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Scans the hypervisor after its events and every second or two, and carries out what each scan calls for. */
+/** Scans the hypervisor after its events and every few seconds, and carries out what each scan calls for. */
 final class Scans {
 
     private static final long IDLE_NS = 950 * Agenda.MILLI;
@@ -29,6 +29,10 @@ final class Scans {
     private static final int IDLE_VMS = 10;
 
     private static final long IDLE_STEP_NS = 125 * Agenda.MILLI;
+    /** After so long without an event, scans only repair lost ones. They stay far from a silence. */
+    private static final long QUIET_NS = 10 * Agenda.SECOND;
+
+    private static final long QUIET_PAUSE_NS = RecoveryCore.SILENT_NS / 2 + 500 * Agenda.MILLI;
     private static final long REST_NS = 50 * Agenda.MILLI;
     private static final long CRASHES_NS = 2 * Agenda.SECOND;
     private static final long RETRY_NS = 10 * Agenda.SECOND;
@@ -46,6 +50,8 @@ final class Scans {
     /** Null until a scan has replaced the list of the last agent, and after a failure to write it. */
     private @Nullable List<AwayChanges.Watched> watched;
 
+    private List<?> surrounded = List.of();
+    private long stirredNs;
     private boolean isPrepared;
     private boolean isWanted;
     /** The numbers of the latest scan that has begun, and of the latest that is in the catalog. */
@@ -114,18 +120,41 @@ final class Scans {
         return agenda.nowNs - answeredNs >= RecoveryCore.SILENT_NS;
     }
 
+    private void awaitReason(Consumer<Scan> scanned) {
+        agenda.await(() -> isWanted, idleNs, () -> {
+            if (isWanted || agenda.nowNs + idleNs - answeredNs > QUIET_PAUSE_NS || !isQuiet()) {
+                scan(scanned);
+            } else {
+                awaitReason(scanned);
+            }
+        });
+    }
+
+    /** Whether nothing that a scan reads has changed for long, but for what libvirt would have told by an event. */
+    private boolean isQuiet() {
+        return agenda.nowNs - stirredNs >= QUIET_NS && surroundings().equals(surrounded);
+    }
+
+    private List<?> surroundings() {
+        return List.of(agenda.cell(), core.catalog.entries().sequence());
+    }
+
     private void scan(Consumer<Scan> scanned) {
+        List<?> now = surroundings();
+        stirredNs = isWanted || !now.equals(surrounded) ? agenda.nowNs : stirredNs;
+        surrounded = now;
         long begunNs = agenda.nowNs;
         Runnable next = () -> {
             scanning.due(agenda.nowNs);
             // A burst of events must not keep libvirt busy with listings.
             long restNs = Math.min(Agenda.SECOND, REST_NS + 4 * (agenda.nowNs - begunNs));
-            agenda.after(restNs, () -> agenda.await(() -> isWanted, idleNs, () -> scan(scanned)));
+            agenda.after(restNs, () -> awaitReason(scanned));
         };
         Consumer<Call.Failure> failed = why -> {
             next.run();
             scanning.failed(why.why(), agenda.nowNs);
             core.scanFailed();
+            stirredNs = agenda.nowNs;
         };
         Agenda.orElse(() -> list(scanned, next, failed), failed);
     }
@@ -178,6 +207,12 @@ final class Scans {
     private void written(Scan scan) {
         leaveWatchList();
         idleNs = IDLE_NS + Math.min(Agenda.SECOND, scan.active().size() / IDLE_VMS * IDLE_STEP_NS);
+        // No event tells that a guest has written its UEFI variables or its TPM state.
+        if (scan.described().values().stream()
+                .anyMatch(vm ->
+                        !vm.description().definition().extrasOrNone().firmware().isEmpty())) {
+            stirredNs = agenda.nowNs;
+        }
         written = begun;
         answeredNs = agenda.nowNs;
     }
@@ -215,6 +250,7 @@ final class Scans {
     }
 
     private void carryOut(HostAction action) {
+        stirredNs = agenda.nowNs;
         if (action instanceof HostAction.Note note) {
             agenda.info(note.text());
         } else if (action instanceof HostAction.Restore restore) {

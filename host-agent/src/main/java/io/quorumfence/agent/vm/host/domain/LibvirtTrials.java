@@ -56,7 +56,10 @@ public final class LibvirtTrials {
                 .filter(xml -> !trials.containsKey(xml))
                 .limit(TRIALS_AT_ONCE)
                 .toList()) {
-            trials.put(xml, trial(xml));
+            // Equal trials are one object, so that comparing them reads no text.
+            Trial made = trial(xml);
+            trials.put(
+                    xml, trials.values().stream().filter(made::equals).findAny().orElse(made));
         }
         Set<Trial> all = Set.copyOf(trials.values());
         verdicts.keySet().retainAll(all);

@@ -30,6 +30,17 @@ public record QemuUsage(Path directory, long residentMiB, long swappedMiB) {
         return below(Path.of("/"), name);
     }
 
+    /** The same as whether {@link #of} finds it, for a fraction of the kernel's work. A zombie has no memory. */
+    public static boolean runs(String name) {
+        try {
+            long pid = Long.parseLong(
+                    read(Path.of("/run/libvirt/qemu/" + name + ".pid")).strip());
+            return !read(Path.of("/proc/" + pid + "/statm")).startsWith("0 ");
+        } catch (IOException | InvalidPathException | NumberFormatException e) {
+            return false;
+        }
+    }
+
     public static Optional<QemuUsage> below(Path root, String name) {
         try {
             long pid = Long.parseLong(
