@@ -100,7 +100,7 @@ throttle:
   perCell: 40
   wait: 30m
 
-# An agent pushes each change of its status, and otherwise a sign of life every `rest` (100ms to 30s). Changes that follow
+# An agent pushes each change of its status, and otherwise only its times every `rest` (100ms to 30s). Changes that follow
 # each other within half of that are joined. While the cell has open requests, or a host with a fence device has just
 # fallen silent, they are joined only within `busy` (20ms to 1s). An agent of 0.6, or a silent one, is polled at these two
 # paces instead. Too long: decisions lag. Too short: more load, and no gain in safety. A new request has the status read at

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class CoordinatorWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorWatch.class);
     private static final long PAUSE_MS = 2_000;
-    /** While all coordinators answer the call for their tokens, their health is asked for only in every so many rounds. */
+    /** While all coordinators name their tokens, their health is asked for only once in so many rounds. */
     private static final int CALM_ROUNDS = 4;
 
     private static final int LIMIT_MS = 5_000;

@@ -164,9 +164,8 @@ public final class AgentProcess {
                 () -> crash(journal),
                 port::notes);
         loop = agent;
-        agent.tellChanges(callers.api()::statusMayHaveChanged);
         local.watch(); // the first step may ask for a list
-        observe(keeper, agent);
+        observe(keeper, agent, callers.api());
         watchHook(inbox);
         callers.guard().start(); // before the workers, so that it sees the join
         workers.start();
@@ -316,7 +315,8 @@ public final class AgentProcess {
         return relay;
     }
 
-    private void observe(KeeperPort keeper, AgentLoop agent) {
+    private void observe(KeeperPort keeper, AgentLoop agent, AgentApi api) {
+        agent.tellChanges(api::statusMayHaveChanged);
         AgentMeters.bind(meters, agent, cell.storageIds(), clock::nowNs);
         AgentMeters.bindWatchdog(meters, agent, keeper);
         lookAtKeeper(keeper, agent);

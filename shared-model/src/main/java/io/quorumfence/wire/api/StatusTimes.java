@@ -60,9 +60,9 @@ public final class StatusTimes {
                 return later;
             }
         } catch (NumberFormatException | NoSuchElementException e) {
-            throw new InvalidMessage("the sign of life lacks a time of the status");
+            throw new InvalidMessage("the answer lacks a time of the known status");
         }
-        throw new InvalidMessage("the sign of life has more times than the status");
+        throw new InvalidMessage("the answer has more times than the known status");
     }
 
     private StatusMessage status(StatusMessage it) {
