@@ -120,11 +120,6 @@ class ModelTest {
                 arguments("StoragesSwapped", Set.of("UsedIsNotFormatted"), "NoVoteLost"),
                 arguments("StoragesGrown", Set.of("PublishedFirst"), "NoVoteLost"),
                 arguments("StoragesReplaced", Set.of("AddedAnswersFirst"), "NoVoteLost"),
-                arguments("VmListOneVm", Set.of("HookEnforces"), "NeverTwice"),
-                arguments("VmListOneVm", Set.of("StartIsOver"), "NeverTwice"),
-                arguments("VmListOneVm", Set.of("ExitIsNoStart"), "NeverTwice"),
-                arguments("VmListOneVm", Set.of("LoadingIsAStart"), "StartsKeepItComplete"),
-                arguments("VmListOneVm", Set.of("DescribedBeforeEnded"), "LastWritesAwaited"),
                 arguments("DirectOneVm", Set.of("OwnDecision"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("StoredBeforeOrdered"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("StandInMarks"), "NeverTwice"),
@@ -169,6 +164,15 @@ class ModelTest {
                 arguments("StandInTwoLiberties", Set.of("SequenceJumps"), "TermsAreHeld"),
                 arguments("StandInOneHost", Set.of("LatchSilences"), "LatchedIsSilent"),
                 arguments("CountsThreeHosts", Set.of("GoneUntilItJoins"), "RenewedBeforeLastSeen"));
+    }
+
+    static Stream<Arguments> rulesOfVmLists() {
+        return Stream.of(
+                arguments("VmListOneVm", Set.of("HookEnforces"), "NeverTwice"),
+                arguments("VmListOneVm", Set.of("StartIsOver"), "NeverTwice"),
+                arguments("VmListOneVm", Set.of("ExitIsNoStart"), "NeverTwice"),
+                arguments("VmListOneVm", Set.of("LoadingIsAStart"), "StartsKeepItComplete"),
+                arguments("VmListOneVm", Set.of("DescribedBeforeEnded"), "LastWritesAwaited"));
     }
 
     /** The first row is the rule of 0.6. */
@@ -413,7 +417,7 @@ class ModelTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"rules", "rulesOfDefinitions"})
+    @MethodSource({"rules", "rulesOfDefinitions", "rulesOfVmLists"})
     @Nightly
     void withoutTheRuleItIsViolated(String configuration, Set<String> rules, String property) throws Exception {
         Tlc.Verdict verdict = Tlc.checkWithout(configuration, rules, property);
