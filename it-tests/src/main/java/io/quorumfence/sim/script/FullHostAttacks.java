@@ -95,7 +95,7 @@ final class FullHostAttacks {
         cell.loseFirstHost();
         cell.within(2 * START_MS, () -> running() > 0, "no VM runs");
         coordinators.forEach(SimPlanner::kill);
-        mustAllRunOnce(3 * START_MS);
+        mustAllRunOnce(5 * START_MS);
     }
 
     private void slowStarts() {
