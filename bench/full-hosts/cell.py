@@ -134,21 +134,23 @@ class Cell:
                 f'exec {shlex.join(agent)} "$@"\n')
             self.prepare(host)
         each(self.end_jvm, HOSTS + COORDINATORS)
-        for one in COORDINATORS:
-            (self.lab / one / "coordinator.pid").write_text(self.box(
-                "spawn", one, self.lab / one / "coordinator.log", "nsenter", "-t", self.init(one), "-n",
-                *self.unit("coordinator"), "-cp", self.class_path("coordinator"),
-                "io.quorumfence.coordinator.app.CoordinatorMain", "--config", self.lab / one / "coordinator.yaml"))
+        each(self.start_coordinator, COORDINATORS)
         self.await_hosts()
+
+    def start_coordinator(self, one: str) -> None:
+        (self.lab / one / "coordinator.pid").write_text(self.box(
+            "spawn", one, self.lab / one / "coordinator.log", "nsenter", "-t", self.init(one), "-n",
+            *self.unit("coordinator"), "-cp", self.class_path("coordinator"),
+            "io.quorumfence.coordinator.app.CoordinatorMain", "--config", self.lab / one / "coordinator.yaml"))
 
     def prepare(self, host: str) -> None:
         self.inside(host, VMS_LAST)
         self.inside(host, "ip link add br0 up type bridge; ip link add up0 up master br0 type veth peer name up1;"
                           " ip link set up1 up")
 
-    def end_jvm(self, group: str) -> None:
+    def end_jvm(self, group: str, how: int = signal.SIGTERM) -> None:
         for pid in self.jvms(group)[:1]:
-            os.kill(pid, signal.SIGTERM)
+            os.kill(pid, how)
             until(f"the JVM of {group} ends", lambda: pid not in self.processes(group), 30, 0.1)
 
     def keep_agents_down(self, down: bool) -> None:

@@ -1,8 +1,10 @@
 """Cuts the power of h1, again and again, and follows its VMs to the other hosts."""
 import os
 import re
+import signal
 import time
 from collections import Counter
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from threading import Event
@@ -28,6 +30,7 @@ class Failovers:
         self.rounds = 0
         self.vms = names("h1", count)
         self.moved: Places = {}
+        self.living = list(COORDINATORS)
 
     def refill(self) -> None:
         """Replaces the VMs that have moved by new ones on h1, so that each round begins alike."""
@@ -42,6 +45,23 @@ class Failovers:
     def plain(self) -> Figures:
         self.refill()
         return self.measure("failover")
+
+    def losing_the_leader(self) -> Figures:
+        """Kills the coordinator that has got the permits, once half of the VMs run."""
+        self.refill()
+        logs = {one: self.cell.lab / one / "coordinator.log" for one in COORDINATORS}
+        before = {one: read(log).count("] ALLOW ") for one, log in logs.items()}
+
+        def kill() -> None:
+            leader = max(logs, key=lambda one: read(logs[one]).count("] ALLOW ") - before[one])
+            self.living.remove(leader)
+            self.cell.end_jvm(leader, signal.SIGKILL)
+
+        try:
+            return self.measure("leader", kill)
+        finally:
+            each(self.cell.start_coordinator, set(COORDINATORS) - set(self.living))
+            self.living = list(COORDINATORS)
 
     def beside_foreign_images(self, count: int) -> Figures:
         self.refill()
@@ -103,7 +123,7 @@ class Failovers:
 
         until("the cell is healthy and calm", is_calm, 150)
 
-    def measure(self, label: str) -> Figures:
+    def measure(self, label: str, midway: Callable[[], None] = lambda: None) -> Figures:
         self.await_calm()
         for group in self.profiled:
             self.cell.start_profile(group)
@@ -116,15 +136,16 @@ class Failovers:
         with ThreadPoolExecutor(1) as pool:
             watch = pool.submit(self.watch, is_over)
             try:
-                arrivals = self.arrivals({host: self.vms for host in SURVIVORS})
+                arrivals = self.arrivals({host: self.vms for host in SURVIVORS}, midway)
                 used = cpu()
-                until("status shows the VMs", lambda: self.cell.status()["vmCounts"]["restarting"] == 0, 60)
+                until("status shows the VMs",
+                      lambda: self.cell.status(self.living[0])["vmCounts"]["restarting"] == 0, 60)
                 time.sleep(3)
             finally:
                 is_over.set()
         for group in self.profiled:
             self.cell.save_profile(group, label)
-        events = {kind: self.cell.get(f"/v1/events?limit=1000&kind={kind}&sinceMs={cut_ms}")["events"]
+        events = {kind: self.cell.get(f"/v1/events?limit=1000&kind={kind}&sinceMs={cut_ms}", self.living[0])["events"]
                   for kind in ("fenced", "vm-down", "start-failed", "vm-ended", "alert")}
         proof = min(event["atMs"] for event in events["fenced"]) / 1000
         text = "".join(read(log)[size:] for log, size in zip(logs, sizes))
@@ -136,10 +157,16 @@ class Failovers:
                 "cpuSeconds": {kind: count / 100 for kind, count in used.items()},
                 "crashes": max(text.count("has crashed"), sum("crashed" in one["text"] for one in events["vm-ended"])),
                 "mostDown": most_down, "downReports": len(events["vm-down"]),
+                "notStartedOnce": sum(self.starts(name) != 1 for name in self.vms),
                 "failedStarts": len(events["start-failed"]), "alerts": sorted(alerts),
                 "refusals": Counter(code for code in re.findall(r"\] REFUSE ([\w-]+)", text) if code not in RACES)}
 
-    def arrivals(self, places: Places) -> list[float]:
+    def starts(self, name: str) -> int:
+        """By libvirt's logs on the survivors."""
+        return sum(read(self.cell.root(host) / f"var/log/libvirt/qemu/{name}.log").count(": starting up ")
+                   for host in SURVIVORS)
+
+    def arrivals(self, places: Places, midway: Callable[[], None] = lambda: None) -> list[float]:
         """Waits until each VM runs on one of its hosts, and notes which. Returns the times."""
         times: list[float] = []
         self.moved = {host: [] for host in places}
@@ -150,6 +177,8 @@ class Failovers:
                     if self.guests.runs(host, name):
                         self.moved[host].append(name)
                         times.append(time.time())
+                        if len(times) == (len(self.vms) + 1) // 2:
+                            midway()
             return len(times) == len(self.vms)
 
         until("all VMs run again", look, 90 + 2 * len(self.vms), 0.2)
@@ -161,7 +190,7 @@ class Failovers:
         while not is_over.wait(1):
             turn += 1
             try:
-                status = self.cell.status(COORDINATORS[turn % 3])
+                status = self.cell.status(self.living[turn % len(self.living)])
                 most_down = max(most_down, status["vmCounts"]["down"])
                 alerts |= {alert["code"] for alert in status["alerts"]}
             except OSError:
