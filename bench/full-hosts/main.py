@@ -18,7 +18,7 @@ from failovers import Failovers
 from guests import Guests, names
 
 HOME = Path(__file__).resolve().parents[2]
-PARTS = ["idle", "cli", "hook", "failover", "foreign", "deleted", "virsh", "pacemaker"]
+PARTS = ["idle", "cli", "hook", "failover", "leader", "foreign", "deleted", "virsh", "pacemaker"]
 BESIDE_BASELINE = {"idle", "cli"}
 
 
@@ -104,6 +104,7 @@ class Side:
             "cli": lambda: costs.cli(cell, "h1-vm001"),
             "hook": lambda: costs.hook(cell, guests, "h1-vm001"),
             "failover": failovers.plain,
+            "leader": failovers.losing_the_leader,
             "foreign": lambda: failovers.beside_foreign_images(options.foreign),
             "deleted": lambda: failovers.with_deleted_vms(options.deleted),
             "virsh": failovers.virsh,

@@ -1,7 +1,7 @@
 """The table of targets, from the latest result of each part."""
 from cell import Figures
 
-FAILOVERS = ("failover", "foreign", "deleted")
+FAILOVERS = ("failover", "leader", "foreign", "deleted")
 
 
 def table(results: list[Figures], vms: int) -> str:
@@ -35,6 +35,7 @@ def table(results: list[Figures], vms: int) -> str:
         beside_baseline("`qf status`, ms", "cli", "statusMs", 0.5),
         beside_baseline("`qf vm start` beyond `virsh start`, ms", "cli", "startMs", 0.5),
         row("from the proof until all run, s", plain, figure("virsh", "seconds"), "`virsh`", 1.5),
+        row("the same with the leader killed", figure("leader", "seconds"), plain, "without", None),
         row("the same beside foreign images", figure("foreign", "seconds"), plain, "without", 1.1),
         row("the same with deleted VMs", figure("deleted", "seconds"), plain, "without", 1.1),
         row("the hook, ms", figure("hook", "medianMs"), figure("hook-few", "medianMs"), "few VMs", 1.3)]
@@ -49,6 +50,7 @@ def false_reports(failovers: list[Figures]) -> list[str]:
               "most VMs that status showed as down": max(one["mostDown"] for one in failovers),
               "`vm-down` reports": sum(one["downReports"] for one in failovers),
               "refused permits": sum(sum(one["refusals"].values()) for one in failovers),
+              "VMs that did not start exactly once": sum(one["notStartedOnce"] for one in failovers),
               "failed starts": sum(one["failedStarts"] for one in failovers),
               " ".join(["false alerts", *(f"`{code}`" for code in alerts)]): len(alerts)}
     return [bounded(f"in those failovers, {what}", count, 0) for what, count in counts.items()]

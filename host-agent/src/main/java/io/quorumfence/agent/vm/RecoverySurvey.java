@@ -3,6 +3,7 @@ package io.quorumfence.agent.vm;
 import io.quorumfence.agent.vm.core.Obstacles;
 import io.quorumfence.agent.vm.core.RecoveryCore;
 import io.quorumfence.agent.vm.core.catalog.Scan;
+import io.quorumfence.agent.vm.core.run.Jobs;
 import io.quorumfence.agent.vm.core.step.HostCommand;
 import io.quorumfence.agent.vm.host.LibvirtGuests;
 import io.quorumfence.agent.vm.host.LinkSpeeds;
@@ -171,7 +172,7 @@ public final class RecoverySurvey {
         Set<String> needs = demand.needs;
         long nowNs = System.nanoTime();
         isCrowded = probe.isCrowded();
-        if (!isCrowded) {
+        if (!isCrowded || nowNs - measuredNs >= Jobs.CROWDED_PAUSE_NS) {
             measure(scan, vms, nowNs);
             migrations.ifPresent(any -> checkMigrations(scan, nowNs));
         }

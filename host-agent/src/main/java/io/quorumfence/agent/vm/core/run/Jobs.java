@@ -9,10 +9,14 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** The starts, stops, resets and migrations that this agent has under way. They run beside the scans. */
 public final class Jobs {
+    /** The longest that a routine check waits while the host {@link #isCrowded}. Its starts may hang. */
+    public static final long CROWDED_PAUSE_NS = TimeUnit.SECONDS.toNanos(20);
+
     private static final int CROWD = 4;
 
     public final Set<VmId> starting = new HashSet<>();

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.vm.core.step;
 
 import io.quorumfence.agent.vm.core.RecoveryCore;
+import io.quorumfence.agent.vm.core.run.Jobs;
 import io.quorumfence.model.RecurringJob;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.recovery.Catalog;
@@ -49,9 +50,10 @@ final class Refusals {
         boolean isQuick = quickRounds-- > 0
                 || !tried.refused().isEmpty()
                 || !tried.denied().isEmpty();
+        Runnable next = () -> agenda.await(() -> !core.jobs.isCrowded(), Jobs.CROWDED_PAUSE_NS, () -> ask(job));
         Runnable again = () -> agenda.after(
                 Agenda.SECOND,
-                () -> agenda.await(() -> isQuick || catalog.sequence() != sequence, REST_NS, () -> ask(job)));
+                () -> agenda.await(() -> isQuick || catalog.sequence() != sequence, REST_NS, next));
         job.due(agenda.nowNs);
         agenda.issue(
                 new HostCommand.TryDefinitions(definitions),
