@@ -179,8 +179,8 @@ class StatusLineTest {
         AgentReport silence = new AgentReport.Silent("no answer", late.endedNs(), late.endedNs());
         CellState state =
                 CellState.of(FakeCell.CELL, List.of(H1)).with(H1, silence).with(H1, late);
-        assertThat(state.agents().get(H1).lastAnswer()).isEqualTo(late);
-        assertThat(state.agents().get(H1).answered()).isEmpty();
+        assertThat(Objects.requireNonNull(state.agents().get(H1)).lastAnswer()).isEqualTo(late);
+        assertThat(Objects.requireNonNull(state.agents().get(H1)).answered()).isEmpty();
     }
 
     @Test

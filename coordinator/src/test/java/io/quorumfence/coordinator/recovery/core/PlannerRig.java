@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A planner before three hosts with 4 GiB for VMs each. Its requests stay pending unless a test answers them. */
 final class PlannerRig {
@@ -65,6 +66,7 @@ final class PlannerRig {
     List<String> capabilities = Capability.announced();
 
     /** The answer to each bid; null for none. */
+    @Nullable
     Boolean leads = true;
 
     int bids;

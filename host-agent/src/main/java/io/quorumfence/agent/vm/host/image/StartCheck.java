@@ -87,8 +87,8 @@ public final class StartCheck {
         boolean isSound = found.overlay.isEmpty()
                 && parts.stream()
                         .filter(StartCheck::isNeededImage)
-                        .allMatch(part ->
-                                part.flawIn(found.sights.get(part.need())).isEmpty());
+                        .allMatch(part -> part.flawIn(Objects.requireNonNull(found.sights.get(part.need())))
+                                .isEmpty());
         // Only a fresh look holds a VM: the file may be gone, or readable again.
         return isSound || proof.isEmpty() ? found : check(hypervisor, parts, leftovers, known, Optional.empty());
     }

@@ -151,10 +151,8 @@ class StartCheckTest {
 
     private static Optional<Part.Flaw> flawOf(StartCheck check, Part part, Optional<FenceToken> proof)
             throws IOException {
-        return check.run(new ProcessHypervisor("none"), List.of(part), List.of(), Set.of(), proof)
-                .sights()
-                .get(part.need())
-                .flaw();
+        StartCheck.Result found = check.run(new ProcessHypervisor("none"), List.of(part), List.of(), Set.of(), proof);
+        return requireNonNull(found.sights().get(part.need())).flaw();
     }
 
     private Optional<String> found(StartCheck check, Optional<FenceToken> proof) throws IOException {
