@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -88,7 +89,10 @@ class JointStartsTest {
         run(15_000);
 
         assertAllDone();
-        assertThat(startedMs.get(high)).isLessThan(startedMs.get(low));
+        // Two hosts start them at once, so only the order of the requests is the planner's.
+        assertThat(Stream.of(high, low)
+                        .map(vm -> cell.stage.record().openPermits(vm).get(0).requestId()))
+                .containsExactly("qf-recovery:c0:1:d", "qf-recovery:c0:2:d");
     }
 
     /** Both VMs are down with h1, and no recovery brings either back. */

@@ -52,8 +52,7 @@ final class Refusals {
                 || !tried.denied().isEmpty();
         Runnable next = () -> agenda.await(() -> !core.jobs.isCrowded(), Jobs.CROWDED_PAUSE_NS, () -> ask(job));
         Runnable again = () -> agenda.after(
-                Agenda.SECOND,
-                () -> agenda.await(() -> isQuick || catalog.sequence() != sequence, REST_NS, next));
+                Agenda.SECOND, () -> agenda.await(() -> isQuick || catalog.sequence() != sequence, REST_NS, next));
         job.due(agenda.nowNs);
         agenda.issue(
                 new HostCommand.TryDefinitions(definitions),
