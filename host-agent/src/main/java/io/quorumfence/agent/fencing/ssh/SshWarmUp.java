@@ -69,9 +69,8 @@ final class SshWarmUp {
 
     private static void encrypt(FenceAttempt.Access access) {
         for (Factory.Named<Cipher> factory : access.config().getCipherFactories()) {
-            if (!SshAlgorithms.isLastResort(factory)) {
-                factory.create().init(Cipher.Mode.Encrypt, new byte[KEY_ROOM], new byte[KEY_ROOM]);
-            }
+            Cipher cipher = factory.create();
+            cipher.init(Cipher.Mode.Encrypt, new byte[KEY_ROOM], new byte[KEY_ROOM]);
         }
     }
 

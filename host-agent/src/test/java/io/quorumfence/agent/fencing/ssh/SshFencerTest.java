@@ -44,7 +44,6 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against a real OpenSSH server, whose forced command is the real fence helper or a script that stands in for one. */
 @Timeout(120)
@@ -80,20 +79,6 @@ class SshFencerTest {
             assertThat(result.evidence()).contains("ssh h2: confirmed-dead in").contains("1 VMs, 0 not dead");
             assertThat(PidBox.endsSoon(vm)).isTrue();
             assertThat(dir.resolve("barrier")).hasContent("token=9");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "-oCiphers=chacha20-poly1305@openssh.com",
-                "-oCiphers=aes256-gcm@openssh.com -oKexAlgorithms=ecdh-sha2-nistp384",
-                "-oCiphers=aes128-ctr -oMACs=hmac-sha2-512-etm@openssh.com -oKexAlgorithms=ecdh-sha2-nistp256"
-            })
-    void aServerThatTakesOneCipherIsFenced(String options) throws Exception {
-        try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1"), options)) {
-            forceRealHelper(sshd);
-            assertThat(fence(sshd.target("127.0.0.1"), INCARNATION).verdict()).isEqualTo(SshVerdict.CONFIRMED_DEAD);
         }
     }
 

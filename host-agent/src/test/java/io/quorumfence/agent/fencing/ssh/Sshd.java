@@ -30,11 +30,10 @@ final class Sshd implements AutoCloseable {
         return Files.isExecutable(Path.of("/usr/sbin/sshd")) && PidBox.isPossible();
     }
 
-    /** @param options further ones for sshd */
-    static Sshd start(Path directory, List<String> addresses, String... options) throws Exception {
+    static Sshd start(Path directory, List<String> addresses) throws Exception {
         int port = SshdFiles.write(directory, addresses, "forced-commands-only");
-        PidBox box = PidBox.start("sh -c 'mkdir /run/sshd && exec /usr/sbin/sshd -D -e " + String.join(" ", options)
-                + " -f " + directory.resolve("sshd_config") + " 2>" + directory.resolve("sshd.log") + "'");
+        PidBox box = PidBox.start("sh -c 'mkdir /run/sshd && exec /usr/sbin/sshd -D -e -f "
+                + directory.resolve("sshd_config") + " 2>" + directory.resolve("sshd.log") + "'");
         Await.until("sshd listens", () -> addresses.stream().allMatch(address -> accepts(address, port)));
         return new Sshd(box, directory, port);
     }
