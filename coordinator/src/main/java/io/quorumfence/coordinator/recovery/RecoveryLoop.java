@@ -297,6 +297,7 @@ public final class RecoveryLoop implements GateListener {
                         return;
                     }
                     if (report.failed()) {
+                        surveys.remove(host); // The agent may be of 0.6 again.
                         planner.jobs().unreported(host, Causes.of(report.cause()), gate.nowNs());
                         vertx.setTimer(TICK_MS, id -> poll(host, cursor));
                     } else {

@@ -36,8 +36,8 @@ final class RecoveryMutants {
                 inCoordinator(
                                 "foreign-permits-unused",
                                 "Launches.java",
-                                "if (awaitsOrder(permit, down)) {",
-                                "if (awaitsOrder(permit, down) && permit.requestId().startsWith(ownPrefix)) {")
+                                "if (awaitsOrder(permit, down) ||",
+                                "if (awaitsOrder(permit, down) && permit.requestId().startsWith(ownPrefix) ||")
                         .shownBy("recovery-after-coordinator-death"),
                 inCoordinator("every-coordinator-leads", "Lead.java", "nowNs >= followUntilNs", "true")
                         .shownBy("full-host"),
@@ -45,6 +45,15 @@ final class RecoveryMutants {
                         .shownBy("full-host"),
                 inCoordinator("no-recall", "Launches.java", "unusedNs > RECALL_NS", "false")
                         .shownBy("full-host-drained-destination"),
+                inCoordinator(
+                                "no-recall-of-unwanted",
+                                "Launches.java",
+                                "down.isEmpty() && isTaken(pass, permit)",
+                                "false")
+                        .shownBy("full-host-restarts-off"),
+                Mutant.of("more-direct-permits-than-listed", "27")
+                        .core("DirectGrants.java", " || isStandInFull()", "")
+                        .shownBy("full-host-agent-dies"),
                 inAgent("list-starts-all-at-once", "StartTurns.java", "begunNs.size() < atOnce", "true")
                         .shownBy("full-host"),
                 inAgent("leader-stays-for-ever", "Leadership.java", "nowNs < untilNs", "!leader.isEmpty()")

@@ -2,6 +2,8 @@ package io.quorumfence.sim.script;
 
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
@@ -39,6 +41,8 @@ final class FullHostAttacks {
                 attack("full-host-leader-dies-early", "it dies before the proof", 30, FullHostAttacks::leaderDiesEarly),
                 attack("full-host-no-coordinator", "all die after the lists", 50, FullHostAttacks::allDie),
                 attack("full-host-slow-starts", "a list lasts long", 30, FullHostAttacks::slowStarts),
+                attack("full-host-agent-dies", "a destination's agent dies", 90, FullHostAttacks::agentDies),
+                attack("full-host-restarts-off", "waiting VMs shall stay down", 60, FullHostAttacks::restartsOff),
                 attack("full-host-drained-destination", "its list is recalled", 60, FullHostAttacks::drained));
     }
 
@@ -106,25 +110,41 @@ final class FullHostAttacks {
     }
 
     private void drained() {
+        SimHost host = awaitLongList(2 * AT_ONCE);
+        cell.recovery.drain(host);
+        cell.within(5_000, () -> listed(host) <= AT_ONCE, "the drained host keeps its list");
+        mustAllRunOnce(20 * START_MS);
+    }
+
+    private void agentDies() {
+        cell.stage.cell.standIns = true;
+        cell.stage.restartAgent(2, 100);
+        cell.stage.restartAgent(3, 100);
+        cell.run(20_000);
+        awaitLongList(4 * AT_ONCE).agent.stop();
+        cell.recovery.checkDelayNs = 0;
+        mustAllRunOnce(120_000);
+    }
+
+    private void restartsOff() {
+        awaitLongList(2 * AT_ONCE);
+        VmPolicy off = new VmPolicy(false, null, null, null, null);
+        cell.coordinator.edit(new RecoveryCalls.Edit(
+                vms.stream().map(vm -> new Catalog.Policy(vm, 1, off)).toList(), List.of(), List.of()));
+        cell.run(20 * START_MS);
+        full.must(running() <= 2 * AT_ONCE, running() + " VMs have started");
+    }
+
+    /** Returns a destination that has more than so many starts, none of which will end for six seconds. */
+    private SimHost awaitLongList(int starts) {
         cell.recovery.checkDelayNs = 3 * START_MS * SimCell.MILLI;
         cell.loseFirstHost();
-        SimHost second = cell.h(2);
-        cell.within(
-                START_MS,
-                () -> vms.stream()
-                                .filter(vm -> cell.recovery.isStarting(second, vm))
-                                .count()
-                        > 2 * AT_ONCE,
-                "h2 has no list");
-        cell.recovery.drain(second);
-        cell.within(
-                5_000,
-                () -> vms.stream()
-                                .filter(vm -> cell.recovery.isStarting(second, vm))
-                                .count()
-                        <= AT_ONCE,
-                "the drained host keeps its list");
-        mustAllRunOnce(20 * START_MS);
+        cell.within(START_MS, () -> listed(cell.h(2)) > starts || listed(cell.h(3)) > starts, "no host has a list");
+        return listed(cell.h(2)) > starts ? cell.h(2) : cell.h(3);
+    }
+
+    private long listed(SimHost host) {
+        return vms.stream().filter(vm -> cell.recovery.isStarting(host, vm)).count();
     }
 
     private void mustAllRunOnce(long withinMs) {

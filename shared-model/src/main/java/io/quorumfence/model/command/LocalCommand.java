@@ -56,6 +56,9 @@ public sealed interface LocalCommand extends Command {
      * @param from this one and all later ones
      */
     record ListUnusedPermits(long from, List<Long> earlier) implements LocalCommand {
+        /** The stand-in's page has no room for more. */
+        public static final int MAX = 32;
+
         public ListUnusedPermits {
             earlier = List.copyOf(earlier);
         }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.fencing.local;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.command.LocalCommand;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -40,7 +41,7 @@ final class StandInPage {
     static final int LEASE_END_NS = SPOKE_NS + Long.BYTES;
     private static final int LISTED_GENERATION = LEASE_END_NS + Long.BYTES;
     private static final int UNUSED_FROM = LISTED_GENERATION + Long.BYTES;
-    private static final int UNUSED_MAX = 32;
+    private static final int UNUSED_MAX = LocalCommand.ListUnusedPermits.MAX;
     /**
      * Flags beside the handover, and above them its generation: the handover of an agent that writes none voids them.
      */

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.recovery.core.lifecycle;
 
+import io.quorumfence.coordinator.recovery.core.placement.HostFindings;
 import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
 import io.quorumfence.coordinator.recovery.core.plan.RecoveryCommand;
 import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
@@ -72,7 +73,7 @@ final class Launches {
         for (PermitView permit : permits) {
             Optional<VmEntry> expected = pass.toStart(permit.vm()).filter(pass.facts::isDown);
             Optional<VmEntry> down = expected.filter(entry -> pass.decision(entry.vm()) instanceof Decision.Start);
-            if (awaitsOrder(permit, down)) {
+            if (awaitsOrder(permit, down) || (down.isEmpty() && isTaken(pass, permit))) {
                 granted.add(permit.id());
                 launch(pass, permit, down, orders.computeIfAbsent(permit.destination(), any -> new Orders()), dropped);
             }
@@ -105,11 +106,18 @@ final class Launches {
                                 .isPresent();
     }
 
+    /** Whether the destination is starting the VM for recovery, or has it in its list. */
+    private static boolean isTaken(Pass pass, PermitView permit) {
+        HostFindings report = pass.reports.get(permit.destination());
+        return report != null
+                && report.starting.contains(permit.vm())
+                && permit.requestId().startsWith(RecoveryCalls.REQUEST_PREFIX);
+    }
+
     private void launch(
             Pass pass, PermitView permit, Optional<VmEntry> down, Orders orders, Consumer<PermitView> dropped) {
         HostId destination = permit.destination();
-        boolean isTaken = pass.reports.containsKey(destination)
-                && pass.reports.get(destination).starting.contains(permit.vm());
+        boolean isTaken = isTaken(pass, permit);
         Optional<VmEntry> wanted = down.filter(entry -> mayStart(pass, entry, permit));
         if (isTaken && wanted.isPresent()) {
             usedNs.put(permit.id(), pass.nowNs);

@@ -91,12 +91,19 @@ final class DirectGrants {
         }
     }
 
+    /** If this agent dies, its stand-in must be able to give each direct permit up. Peers can end any other. */
+    private boolean isStandInFull() {
+        return permits.unstarted().size()
+                        + waits.values().stream().filter(Wait::deciding).count()
+                >= LocalCommand.ListUnusedPermits.MAX;
+    }
+
     private void submit(Wait wait, long nowNs, Out out) {
         GrantAsked asked = wait.asked();
         if (nowNs - wait.sinceNs() <= LIST_NS && rules.awaitsList(asked, nowNs)) {
             return;
         }
-        if (!isDirect(asked)) {
+        if (!isDirect(asked) || isStandInFull()) {
             waits.remove(asked.reply());
             rules.asked(asked, nowNs, out);
         } else if (!rules.passes(asked, nowNs, out)) {

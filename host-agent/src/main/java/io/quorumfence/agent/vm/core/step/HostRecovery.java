@@ -347,8 +347,9 @@ public final class HostRecovery {
 
     private void serveCoordinators() {
         serve(RecoveryCalls.POLL, this::poll);
-        answer(RecoveryCalls.START, starter::order);
-        accept(RecoveryCalls.STARTS, new StartTurns(agenda, core, starter)::take);
+        StartTurns turns = new StartTurns(agenda, core, starter);
+        answer(RecoveryCalls.START, turns::order);
+        accept(RecoveryCalls.STARTS, turns::take);
         Leadership leadership = new Leadership();
         answer(RecoveryCalls.LEAD, bid -> leadership.bid(bid, agenda.nowNs));
         answer(RecoveryCalls.MIGRATE, order -> unlessDisabled(() -> mover.order(order)));

@@ -2,6 +2,7 @@ package io.quorumfence.agent.vm.core.step;
 
 import io.quorumfence.agent.vm.core.RecoveryCore;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.RecoveryCalls.Start;
 import io.quorumfence.model.recovery.RecoveryCalls.StartList;
 import io.quorumfence.model.recovery.VmEntry;
@@ -48,6 +49,11 @@ final class StartTurns {
         }
         line.sort(Comparator.comparing(Waiting::entry, core.catalog.entries().byImportance()));
         advance();
+    }
+
+    /** A coordinator of 0.6 orders each start by itself, also one that waits in another coordinator's list. */
+    Receipt order(Start order) {
+        return core.jobs.queued.contains(order.vm()) ? Receipt.ACCEPTED : starter.order(order);
     }
 
     private void advance() {

@@ -35,7 +35,10 @@ public final class StartCheck {
 
     private static final long AHEAD_NS = TimeUnit.SECONDS.toNanos(30);
 
-    private record Ahead(MountProbe.Found file, long begunNs) {}
+    /** A later start needs a sign of its own that its storage still answers. */
+    private static final long FIRST_STARTS_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private record Ahead(MountProbe.Found file, Mounts.Mount mount, long begunNs) {}
 
     private final HostResources resources;
     private final Map<String, Ahead> ahead = new ConcurrentHashMap<>();
@@ -54,8 +57,8 @@ public final class StartCheck {
     }
 
     /**
-     * Looks at the images of VMs whose host is suspected. A check after the proof then only lists their directories,
-     * unless it finds something wrong.
+     * Looks at the images of VMs whose host is suspected. The first checks after the proof then only list their
+     * directories, unless they find something wrong.
      */
     public void lookAhead(List<Part> parts) throws IOException {
         long begunNs = System.nanoTime();
@@ -64,9 +67,10 @@ public final class StartCheck {
                 .filter(StartCheck::isNeededImage)
                 .flatMap(part -> resources.path(part.need()).stream())
                 .filter(path -> !path.startsWith("/dev/"));
+        Mounts mounts = Mounts.read();
         look(paths).forEach((path, file) -> {
             if (file.look().isFile()) {
-                ahead.put(path, new Ahead(file, begunNs));
+                ahead.put(path, new Ahead(file, mounts.of(path), begunNs));
             }
         });
     }
@@ -119,8 +123,9 @@ public final class StartCheck {
                         one.getKey().use().writesDisk() && !one.getValue().startsWith("/dev/"))) {
             overlays.prefetch(directories(paths, leftovers), sinceNs, resources.threads());
         }
-        Map<String, MountProbe.Found> files =
-                proof.isPresent() ? lookSince(paths.values(), sinceNs) : look(paths.values().stream());
+        Map<String, MountProbe.Found> files = proof.isPresent() && askedNs - sinceNs < FIRST_STARTS_NS
+                ? lookSince(paths.values(), sinceNs)
+                : look(paths.values().stream());
         Map<String, FileLooks.Look> disks = new HashMap<>();
         paths.forEach((part, path) -> {
             MountProbe.Found file = files.get(path);
@@ -144,10 +149,12 @@ public final class StartCheck {
     /** Takes the early look at each file that its directory has had since the proof. */
     private Map<String, MountProbe.Found> lookSince(Collection<String> paths, long provenNs) throws IOException {
         Map<String, MountProbe.Found> files = new HashMap<>();
+        Mounts mounts = Mounts.read();
         for (String path : paths) {
             Ahead early = ahead.get(path);
             if (early != null
                     && System.nanoTime() - early.begunNs <= AHEAD_NS
+                    && early.mount.equals(mounts.of(path))
                     && overlays.lists(Path.of(path), provenNs)) {
                 files.put(path, early.file);
             }

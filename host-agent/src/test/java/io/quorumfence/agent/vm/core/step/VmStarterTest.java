@@ -92,6 +92,8 @@ class VmStarterTest {
         queueBehindOthers();
         assertThat(host.core.starting()).contains(VM);
         assertThat(host.core.jobs.starting).doesNotContain(VM);
+        assertThat(operations.ask(() -> operations.turns.order(host.order())).accepted())
+                .isTrue();
         assertThat(operations.issued(HostCommand.Connect.class)).isEmpty();
 
         operations.step(host.core.jobs.starting::clear);

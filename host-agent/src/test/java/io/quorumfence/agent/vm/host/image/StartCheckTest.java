@@ -138,7 +138,7 @@ class StartCheckTest {
     }
 
     @Test
-    void onlyACheckAfterAProofTakesAnEarlyLook() throws IOException {
+    void onlyTheFirstChecksAfterAProofTakeAnEarlyLook() throws Exception {
         StartCheck check = new StartCheck(resources);
         Part part = Part.of(Part.PATH + disk, Part.Use.DISK);
         check.lookAhead(List.of(part));
@@ -147,6 +147,8 @@ class StartCheckTest {
         Files.createSymbolicLink(disk, directory.resolve("nowhere"));
         assertThat(flawOf(check, part, Optional.of(FIRST))).isEmpty();
         assertThat(flawOf(check, part, Optional.empty())).contains(Part.Flaw.MISSING);
+        Thread.sleep(2_000);
+        assertThat(flawOf(check, part, Optional.of(FIRST))).contains(Part.Flaw.MISSING);
     }
 
     private static Optional<Part.Flaw> flawOf(StartCheck check, Part part, Optional<FenceToken> proof)
