@@ -121,7 +121,9 @@ final class FullHostAttacks {
         cell.stage.restartAgent(2, 100);
         cell.stage.restartAgent(3, 100);
         cell.run(20_000);
-        awaitLongList(4 * AT_ONCE).agent.stop();
+        SimHost host = awaitLongList(4 * AT_ONCE + 2);
+        cell.run(4 * START_MS); // The stand-in's list matters once a start has been allowed.
+        host.agent.stop();
         cell.recovery.checkDelayNs = 0;
         mustAllRunOnce(120_000);
     }
