@@ -304,7 +304,9 @@ public final class SimCell {
 
     /** The published time to a permit under the longest terms seen, plus 60 requests of the slowest host. */
     public long budgetNs() {
-        long takeoverNs = oracle.sightings.longestTakeoverNs();
+        // During a hold, a fence device must report off for as long as a watchdog with a fixed timeout takes.
+        long byDeviceNs = oracle.operators.longestHoldNs > 0 ? TakeoverTime.ns(any) : 0;
+        long takeoverNs = Math.max(oracle.sightings.longestTakeoverNs(), byDeviceNs);
         long spareNs = Math.min(2 * any.deadlines().beat().toNanos(), 2_000 * MILLI);
         return takeoverNs + spareNs + requestsAllowedNs() + ceph.allowedNs();
     }
