@@ -24,7 +24,7 @@ class TwoHostCheckTest {
     @Test
     void explainsTheLeaseToChooseAndAcceptsItsOwnAdvice() throws IOException {
         assertThat(finding("", "").orElseThrow().toString())
-                .contains("kvm2 dies", "more than 8s", "2s above it", "62s for a minute", "plus 14s");
+                .contains("kvm2 dies", "more than 8s", "2s above it", "62s for a minute", "plus at most 14s");
         assertThat(finding("", "deadlines: {self: 62s}\n").orElseThrow().toString())
                 .contains("more than 1m");
     }
