@@ -39,6 +39,9 @@ static int64_t now_of(clockid_t clock) {
     return clock_gettime(clock, &t) == 0 ? t.tv_sec * QF_NS_PER_S + t.tv_nsec : 0;
 }
 
+/* The spare was started before a suspend that we have dealt with, and would take it for a new one. */
+static bool is_spare_stale;
+
 /* Was the host suspended since the last look? RAW stands still meanwhile, and an expiry that others have waited for
  * would still lie ahead. These two clocks are slewed alike and differ by the suspended time alone. A pause between two
  * of the reads is none: it makes `most` larger and `least` smaller, never the other way round. */
@@ -50,6 +53,7 @@ static bool was_suspended(void) {
     int64_t most = boot - first;
     bool suspended = least > before && least - before > SUSPENDED_NS;
     before = most;
+    is_spare_stale |= suspended;
     return suspended;
 }
 
@@ -274,7 +278,8 @@ static int64_t next_period_ns(struct keeper_shm *shm, const struct keeper_watchd
  * True in a spare that has just become the keeper. */
 static bool minds_spare(struct keeper_shm *shm, struct keeper_watchdog *watchdog, struct keeper_spare *spare,
                         bool hands_over) {
-    if (!lowers(shm) || hands_over || is_idle(shm) || may_idle(shm)) {
+    if (!lowers(shm) || hands_over || is_idle(shm) || may_idle(shm) || is_spare_stale) {
+        is_spare_stale = false;
         set_flag(shm, KEEPER_FLAG_SPARE, false);
         keeper_spare_dismiss(spare);
         return false;

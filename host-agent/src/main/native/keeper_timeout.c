@@ -6,6 +6,7 @@
 #include <linux/watchdog.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <time.h>
 #include <unistd.h>
@@ -49,11 +50,24 @@ static uint64_t set_in_device(const struct keeper_watchdog *watchdog, uint64_t t
     return ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) == 0 && seconds > 0 ? (uint64_t)seconds * 1000 : 0;
 }
 
+/* Asks the device, because a keeper that has taken it over has not judged it. */
+static bool is_called(const struct keeper_watchdog *watchdog, const char *identity) {
+    struct watchdog_info info;
+    return ioctl(watchdog->fd, WDIOC_GETSUPPORT, &info) == 0 &&
+           strncmp((const char *)info.identity, identity, sizeof info.identity) == 0;
+}
+
+/* A pretimeout would be due at once. ipmi_watchdog reports back its own variable, whatever its BMC has answered, and a
+ * BMC that is slow to restore the full timeout would reset a healthy host. */
+static bool is_settable_device(const struct keeper_watchdog *watchdog) {
+    return watchdog->pretimeout_checked && !is_called(watchdog, KEEPER_IPMI);
+}
+
 bool keeper_timeout_is_settable(const struct keeper_watchdog *watchdog) {
     if (watchdog->fd < 0 || watchdog->timeout_ms % 1000 != 0)
         return false;
     if (watchdog->kind == KEEPER_KIND_DEVICE)
-        return watchdog->pretimeout_checked; /* a pretimeout would be due at once */
+        return is_settable_device(watchdog);
     return watchdog->timeout_ms <= FIFO_LONGEST_MS && shown_ms(watchdog) != 0;
 }
 
@@ -65,5 +79,10 @@ bool keeper_timeout_set(struct keeper_watchdog *watchdog, uint64_t timeout_ms) {
 
 bool keeper_timeout_counts_from(const struct keeper_watchdog *watchdog, uint64_t timeout_ms) {
     int seconds = 0;
-    return ioctl(watchdog->fd, WDIOC_GETTIMELEFT, &seconds) != 0 || (uint64_t)seconds * 1000 <= timeout_ms;
+    if (watchdog->kind == KEEPER_KIND_FIFO)
+        return true; /* its reader has shown the timeout */
+    if (ioctl(watchdog->fd, WDIOC_GETTIMELEFT, &seconds) == 0)
+        return (uint64_t)seconds * 1000 <= timeout_ms;
+    /* WatchdogTrials.java times the resets of these two on a real kernel. */
+    return is_called(watchdog, KEEPER_SOFTDOG) || is_called(watchdog, "i6300ESB timer");
 }

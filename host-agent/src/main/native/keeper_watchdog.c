@@ -21,13 +21,10 @@
 static const char feed_byte = '.';
 static const char disarm_byte = 'V';
 
-/* What the kernel's software watchdog calls itself. */
-static const char softdog[] = "Software Watchdog";
-
 /* What the device must be for its promise to hold. Each of these would let a host live on that others count as
  * reset, so each is a refusal and not a warning. */
 static const char *judge(const char *identity, unsigned long options, bool accept_softdog) {
-    if (strcmp(identity, softdog) == 0 && !accept_softdog)
+    if (strcmp(identity, KEEPER_SOFTDOG) == 0 && !accept_softdog)
         return "it is softdog, which a locked-up CPU can stop; only watchdog.accept: softdog lets it count";
     if ((options & WDIOF_MAGICCLOSE) == 0)
         return "this watchdog disarms when its owner dies (no magic close)";
@@ -71,7 +68,7 @@ static const char *judge_device(struct keeper_watchdog *watchdog) {
     _Static_assert(sizeof info.identity == KEEPER_IDENTITY_SIZE, "the kernel's identity has 32 bytes");
     memcpy(watchdog->identity, info.identity, KEEPER_IDENTITY_SIZE);
     watchdog->identity[KEEPER_IDENTITY_SIZE - 1] = 0;
-    if (strcmp(watchdog->identity, "IPMI") == 0)
+    if (strcmp(watchdog->identity, KEEPER_IPMI) == 0)
         return judge_ipmi(watchdog);
     return judge(watchdog->identity, info.options, watchdog->accept_softdog);
 }

@@ -7,6 +7,10 @@
 
 #include "keeper_shm.h"
 
+/* What the kernel's software watchdog and ipmi_watchdog call themselves. */
+#define KEEPER_SOFTDOG "Software Watchdog"
+#define KEEPER_IPMI "IPMI"
+
 struct keeper_watchdog {
     const char *path;
     uint64_t kind;

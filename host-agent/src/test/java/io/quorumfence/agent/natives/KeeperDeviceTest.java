@@ -136,6 +136,51 @@ class KeeperDeviceTest {
         assertThat(page.get(KeeperPage.TIMEOUT)).isEqualTo(5000);
     }
 
+    @ParameterizedTest
+    @CsvSource({"Software Watchdog, 1000", "i6300ESB timer, 1000", "another, 5000"})
+    void lowersWithoutTheTimeLeftOnlyForKnownDrivers(String identity, long leastMs) throws Exception {
+        fake.put("FAKE_IDENTITY", identity);
+        KeeperPage page = startAskedToLower(0);
+        assertThat(page.get(KeeperPage.LEAST)).isEqualTo(leastMs);
+        assertThat(page.has(KeeperPage.LOWERS)).isEqualTo(leastMs < 5000);
+    }
+
+    /** Also a keeper that has taken the device over, as in an upgrade, and even if the driver told the time left. */
+    @Test
+    void triesNoLowerTimeoutOnTheIpmiWatchdog() throws Exception {
+        fake.put("FAKE_IDENTITY", "IPMI");
+        fake.put("FAKE_LEFT", "1");
+        sysfs("action", "reset");
+        for (String[] more : new String[][] {{}, {"--take-over"}}) {
+            assertThat(start(0, 0, "5000", more).inputReader().readLine()).startsWith("running pid ");
+            KeeperPage page = new KeeperPage(dir.resolve("keeper"));
+            endSpareLater(page);
+            page.set(KeeperPage.LEAD, 5 * SECOND);
+            page.set(KeeperPage.FRESH, 12 * SECOND);
+            page.awaitTicks(4);
+            assertThat(page.get(KeeperPage.LEAST)).isZero();
+            assertThat(page.has(KeeperPage.LOWERS)).isFalse();
+        }
+    }
+
+    @Test
+    void aSpareDoesNotLatchForASuspendFromBeforeTheHostWasArmed() throws Exception {
+        Path clock = NativePrograms.compile("suspended.c", programs.resolve("clock.so"), "-shared", "-fPIC");
+        fake.put("LD_PRELOAD", library + ":" + clock);
+        fake.put("SUSPENDED", dir.resolve("suspended").toString());
+        KeeperPage page = startAskedToLower(0);
+        Files.createFile(dir.resolve("suspended"));
+        page.awaitTicks(3);
+        Litter.await("it has a spare", () -> page.has(KeeperPage.SPARE));
+        page.arm(7, page.now() + 3600 * SECOND);
+
+        long first = page.get(KeeperPage.PID);
+        Litter.signal("KILL", first);
+        Litter.await("its spare goes on", () -> page.get(KeeperPage.PID) != first);
+        page.awaitTicks(3);
+        assertThat(page.get(KeeperPage.LATCHED)).isZero();
+    }
+
     @Test
     void theLastCountdownIsShortAndEndsAtTheExpiry() throws Exception {
         KeeperPage page = startAskedToLower(0);
@@ -181,7 +226,9 @@ class KeeperDeviceTest {
 
     /** With the default deadlines. Returns when the keeper has tried the timeouts. */
     private KeeperPage startAskedToLower(int reported) throws Exception {
-        assertThat(start(GOOD, reported, "5000").inputReader().readLine()).startsWith("running pid ");
+        fake.putIfAbsent("FAKE_IDENTITY", "i6300ESB timer");
+        Process keeper = start(GOOD, reported, "5000", "--accept-softdog");
+        assertThat(keeper.inputReader().readLine()).startsWith("running pid ");
         KeeperPage page = new KeeperPage(dir.resolve("keeper"));
         endSpareLater(page);
         page.set(KeeperPage.LEAD, 5 * SECOND);
@@ -383,8 +430,8 @@ class KeeperDeviceTest {
                 asked));
         command.addAll(List.of(more));
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().putAll(fake);
         builder.environment().put("LD_PRELOAD", library.toString());
+        builder.environment().putAll(fake);
         builder.environment().put("FAKE_WATCHDOG", watchdog.path().toString());
         builder.environment().put("FAKE_OPTIONS", Integer.toString(options));
         builder.environment().put("FAKE_TIMEOUT", Integer.toString(timeout));
