@@ -385,7 +385,8 @@ ladder:
     # Give up after this long, at most 1h; 0s means never. Default: 0s.
     atMost: 0s
   power:
-    # As for siblingSsh. With `after: 6s`, a host that SSH fencing can stop is not powered off. Default: 0s.
+    # As for siblingSsh. With `after: 6s`, a host that SSH fencing can stop is not powered off. An off must begin before
+    # the watchdog's proof, which by default comes 7s after the lease. Default: 0s.
     after: 0s
     atMost: 0s
   # Overrides for single hosts; they also override `profiles`. Default: none.

@@ -127,7 +127,7 @@ public final class LocalEffects {
 
     /** From the end of a silent host's lease until an off has to be over, if the peers' settings are this host's. */
     private static Optional<Duration> offWindow(CellConfig cell) {
-        Duration left = Duration.ofNanos(TakeoverTime.shortestNs(cell))
+        Duration left = Duration.ofNanos(TakeoverTime.ns(cell))
                 .minus(cell.deadlines().self())
                 .minus(cell.ladder().powerFlight());
         return cell.action().isEnforceable() && cell.watchdog().isCounted()

@@ -16,6 +16,10 @@ final class ProofMutants {
                 loweredWithoutMargin(),
                 spareAssumed(),
                 loweredTooLate(),
+                offCutShort(),
+                deadDeviceAwaited(),
+                deviceAskedTooLate(),
+                outlivedOvertakesOff(),
                 leadAssumed(),
                 lateResetIgnored(),
                 ageNotCapped(),
@@ -89,6 +93,30 @@ final class ProofMutants {
         return Mutant.of("lowered-too-late", "T_takeover")
                 .model("SimKeeper.java", " && latestNs + 2 * ns <= everNs()", "")
                 .shownBy("lowered-both-killed");
+    }
+
+    private static Mutant offCutShort() {
+        return Mutant.of("off-cut-short", "ladder")
+                .core("Ladder.java", "deadlineForOff(power.reachesDevice())", "deadlineForOff(false)")
+                .shownBy("lowered-slow-off");
+    }
+
+    private static Mutant deadDeviceAwaited() {
+        return Mutant.of("dead-device-awaited", "I7")
+                .core("Ladder.java", "deadlineForOff(power.reachesDevice())", "deadlineForOff(true)")
+                .shownBy("lowered-dead-bmc");
+    }
+
+    private static Mutant deviceAskedTooLate() {
+        return Mutant.of("device-asked-too-late", "ladder")
+                .core("PowerMethod.java", "work.isClimbing() && !statuses.hasBegun()", "nowNs < 0")
+                .shownBy("lowered-late-off");
+    }
+
+    private static Mutant outlivedOvertakesOff() {
+        return Mutant.of("outlived-overtakes-off", "I7")
+                .core("TimeMethod.java", "WatchdogDeadline.none(OUTLIVED, deadline.terms())", "deadline")
+                .shownBy("outlived-off");
     }
 
     private static Mutant leadAssumed() {

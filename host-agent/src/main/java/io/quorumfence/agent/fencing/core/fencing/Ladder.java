@@ -107,7 +107,7 @@ final class Ladder {
 
     private PowerMethod.Rivals rivalsOfPower() {
         boolean sshMayReach = s.hasSsh(work.suspect) && !ssh.evidence().foundUnreachable();
-        return new PowerMethod.Rivals(hasWaitingProof(), time.deadline(), sshMayReach);
+        return new PowerMethod.Rivals(hasWaitingProof(), time.deadlineForOff(power.reachesDevice()), sshMayReach);
     }
 
     /** Acts on what a method has found. True when its proof was proposed. */

@@ -26,6 +26,7 @@ final class PowerMethod {
      * How far the other methods have come.
      *
      * @param proven one of them has a proof that only waits for this method
+     * @param time an off and its flight time end before this
      * @param sshMayReach SSH fencing is configured, and did not find the suspect unreachable
      */
     record Rivals(boolean proven, WatchdogDeadline time, boolean sshMayReach) {}
@@ -85,7 +86,14 @@ final class PowerMethod {
         boolean claimed = work.stage == FenceWork.Stage.CLAIMING || work.awaitsProof();
         long afterNs = methods.power().after().toNanos();
         boolean due = afterNs == 0 || (work.isClimbing() && nowNs - work.climbedNs >= afterNs);
-        if (!claimed || !methods.powered() || !due || intent.isHeld()) {
+        if (!claimed || !methods.powered() || intent.isHeld()) {
+            return;
+        }
+        if (!due) {
+            // The time for an off depends on whether the device answers, so that must be known when the off is due.
+            if (work.isClimbing() && !statuses.hasBegun() && isLookDue(nowNs)) {
+                look(nowNs, out);
+            }
             return;
         }
         if (!statuses.hasBegun()) {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  */
 final class TimeMethod {
     private static final long FIRST_ANSWER_NS = 5_000 * Timing.MILLI;
+    private static final String OUTLIVED = "it is still running after its watchdog deadline, so its watchdog failed";
 
     private final FencingContext s;
     private final FenceWork work;
@@ -69,7 +70,7 @@ final class TimeMethod {
             return Optional.of("its watchdog deadline has passed; waiting for the first SSH attempt");
         }
         if (outlived) {
-            return Optional.of("it is still running after its watchdog deadline, so its watchdog failed");
+            return Optional.of(OUTLIVED);
         }
         return ssh.foundAlive()
                 ? Optional.of("a VM was still running at the last SSH attempt; trying again")
@@ -112,6 +113,24 @@ final class TimeMethod {
         }
         long opensNs = lastSeen(s.record().orElseThrow()) + deadlines.takeoverNs(terms.get());
         return new WatchdogDeadline(true, opensNs, "waiting for its watchdog deadline", terms);
+    }
+
+    /**
+     * The deadline that an off must not put off. A fence device that answers also ends a host whose watchdog fails, so
+     * a lowered timeout takes no time from it. Terms do not name the full timeout, so this takes this host's.
+     */
+    WatchdogDeadline deadlineForOff(boolean reachesDevice) {
+        WatchdogDeadline deadline = deadline();
+        if (outlived) {
+            return WatchdogDeadline.none(OUTLIVED, deadline.terms());
+        }
+        if (!deadline.possible() || !reachesDevice) {
+            return deadline;
+        }
+        Terms terms = deadline.terms().orElseThrow();
+        Terms full = terms.withWatchdogNs(Math.max(terms.watchdogNs(), s.timing.watchdogNs()));
+        long laterNs = deadlines.takeoverNs(full) - deadlines.takeoverNs(terms);
+        return new WatchdogDeadline(true, deadline.opensNs() + laterNs, deadline.reason(), deadline.terms());
     }
 
     private Optional<Terms> terms() {
