@@ -43,6 +43,7 @@ public final class Mutants {
                         StorageChangeMutants.all(),
                         FailoverMutants.all(),
                         RecoveryMutants.all(),
+                        RecoveryMutants.ofFullHosts(),
                         ReturnMutants.all(),
                         StopMutants.all(),
                         IntentMutants.ofOutcomes(),

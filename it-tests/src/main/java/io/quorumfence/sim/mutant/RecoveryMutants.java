@@ -39,6 +39,22 @@ final class RecoveryMutants {
                                 "if (awaitsOrder(permit, down) ||",
                                 "if (awaitsOrder(permit, down) && permit.requestId().startsWith(ownPrefix) ||")
                         .shownBy("recovery-after-coordinator-death"),
+                inCoordinator(
+                                "failing-host-tried-for-ever",
+                                "Placer.java",
+                                "failure.count() >= TRIES_PER_HOST",
+                                "false")
+                        .shownBy("recovery-of-failing-starts"),
+                Mutant.of("owner-stop-is-a-loss", "I7")
+                        .shared(
+                                "VmEntry.java",
+                                "at, how, profile",
+                                "at, how == State.STOPPED ? State.LOST : how, profile")
+                        .shownBy("recovery-leaves-stopped-vms"));
+    }
+
+    static List<Mutant> ofFullHosts() {
+        return List.of(
                 inCoordinator("every-coordinator-leads", "Lead.java", "nowNs >= followUntilNs", "true")
                         .shownBy("full-host"),
                 inCoordinator("lists-are-throttled", "StartQueue.java", "? question.isListed()", "? false")
@@ -59,19 +75,7 @@ final class RecoveryMutants {
                 inAgent("leader-stays-for-ever", "Leadership.java", "nowNs < untilNs", "!leader.isEmpty()")
                         .shownBy("full-host-leader-dies-early"),
                 inAgent("waiting-start-loses-its-permit", "VmStarter.java", "core.jobs.queued.contains(vm)", "false")
-                        .shownBy("full-host-slow-starts"),
-                inCoordinator(
-                                "failing-host-tried-for-ever",
-                                "Placer.java",
-                                "failure.count() >= TRIES_PER_HOST",
-                                "false")
-                        .shownBy("recovery-of-failing-starts"),
-                Mutant.of("owner-stop-is-a-loss", "I7")
-                        .shared(
-                                "VmEntry.java",
-                                "at, how, profile",
-                                "at, how == State.STOPPED ? State.LOST : how, profile")
-                        .shownBy("recovery-leaves-stopped-vms"));
+                        .shownBy("full-host-slow-starts"));
     }
 
     private static Mutant inCoordinator(String name, String file, String find, String replace) {
