@@ -1,4 +1,4 @@
-/** The result of a step of the agent's core. */
+/** The result of a step of the agent's core, and the pace of work that is asked for all the time. */
 @NullMarked
 package io.quorumfence.step;
 

@@ -29,9 +29,11 @@ import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.StopCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmIntent;
+import io.quorumfence.step.BurstLimit;
 import io.quorumfence.wire.api.RecordMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,8 +60,10 @@ public final class RecoveryLoop implements GateListener {
     private static final int PAUSE_PER_STEP = 9;
 
     private static final long POLL_PAUSE_MS = 100;
+    /** The pause between polls, and between steps, while the planner {@link Planner#onlyFollowsStarts}. */
+    private static final long FOLLOW_MS = 1_000;
     /** After a quiet time, so much of the pauses between polls, and between steps, is left out. */
-    private static final long BURST_MS = 800;
+    private static final Duration BURST = Duration.ofMillis(800);
 
     private static final long LIMIT_REPEAT_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int EFFECT_LOOKS = 30;
@@ -73,7 +77,8 @@ public final class RecoveryLoop implements GateListener {
     private final Planner planner;
     private final RecoveryMetrics metrics;
     private final Map<HostId, Long> limitDueNs = new HashMap<>();
-    private final Map<HostId, Long> pollDueMs = new HashMap<>();
+    private final Map<HostId, BurstLimit> polls = new HashMap<>();
+    private final BurstLimit steps;
     /** The hosts whose latest status is missing, or shows an alert or a suspicion. */
     private final Set<HostId> troubled = new HashSet<>();
 
@@ -88,7 +93,6 @@ public final class RecoveryLoop implements GateListener {
     private Map<VmId, String> logged = Map.of();
     private int restingTicks;
     private boolean isStepDue;
-    private long nextStepNs;
     private long recordVersion;
 
     private RecoveryLoop(
@@ -99,6 +103,7 @@ public final class RecoveryLoop implements GateListener {
         this.cell = cell;
         this.planner = planner;
         metrics = new RecoveryMetrics(meters, cell);
+        steps = new BurstLimit(BURST, gate.nowNs());
     }
 
     /** Starts a loop for each cell with recovery, on the networks on which the gate's calls reach the agents. */
@@ -309,10 +314,9 @@ public final class RecoveryLoop implements GateListener {
 
     /** The pause joins the changes of a busy host. The few that one operator's command makes need not wait for it. */
     private long pauseMs(HostId host) {
-        long nowMs = TimeUnit.NANOSECONDS.toMillis(gate.nowNs());
-        long dueMs = Math.max(pollDueMs.getOrDefault(host, 0L), nowMs - BURST_MS) + POLL_PAUSE_MS;
-        pollDueMs.put(host, dueMs);
-        return Math.max(1, dueMs - nowMs);
+        BurstLimit limit = polls.computeIfAbsent(host, any -> new BurstLimit(BURST, gate.nowNs()));
+        limit.owe(TimeUnit.MILLISECONDS.toNanos(POLL_PAUSE_MS), gate.nowNs());
+        return planner.onlyFollowsStarts() ? FOLLOW_MS : Math.max(1, limit.waitMs(gate.nowNs()));
     }
 
     /** An exception in here counts as a failed poll. */
@@ -374,15 +378,12 @@ public final class RecoveryLoop implements GateListener {
     private void stepSoon() {
         if (!isStepDue && !gate.isStopped()) {
             isStepDue = true;
-            long pauseMs = Math.min(TICK_MS / 2, TimeUnit.NANOSECONDS.toMillis(nextStepNs - gate.nowNs()));
+            long pauseMs = planner.onlyFollowsStarts() ? FOLLOW_MS : Math.min(TICK_MS / 2, steps.waitMs(gate.nowNs()));
             vertx.setTimer(Math.max(planner.intents().areClosed() ? BATCH_MS : 1, pauseMs), id -> {
                 isStepDue = false;
                 long begunNs = gate.nowNs();
                 step();
-                nextStepNs = Math.max(
-                                Math.min(nextStepNs, gate.nowNs()),
-                                gate.nowNs() - TimeUnit.MILLISECONDS.toNanos(BURST_MS))
-                        + PAUSE_PER_STEP * (gate.nowNs() - begunNs);
+                steps.owe(PAUSE_PER_STEP * (gate.nowNs() - begunNs), gate.nowNs());
             });
         }
     }

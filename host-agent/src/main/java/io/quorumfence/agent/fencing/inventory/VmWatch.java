@@ -6,6 +6,7 @@ import io.quorumfence.model.VmTraits;
 import io.quorumfence.model.command.LocalCommand.ListVms;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.step.BurstLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,8 @@ public final class VmWatch implements AutoCloseable {
     private static final Duration GATHER_EVENTS = Duration.ofMillis(50);
     /** Each start has several events, and each list costs a full host a look at every VM. */
     private static final Duration BETWEEN_EVENT_LISTS = Duration.ofMillis(300);
+    /** Applies when the events do not end, as in a failover. */
+    private static final Duration LASTING_PAUSE = Duration.ofSeconds(1);
 
     private final Consumer<Observation> sink;
     private final ScheduledThreadPoolExecutor clockwork;
@@ -47,7 +50,8 @@ public final class VmWatch implements AutoCloseable {
     /** The first of libvirt's answers that no finished round has gone without. */
     private long firstTimely;
 
-    private volatile long eventListNs = System.nanoTime() - BETWEEN_EVENT_LISTS.toNanos();
+    private final BurstLimit eventLists = new BurstLimit(LASTING_PAUSE.multipliedBy(8), System.nanoTime());
+    private volatile long nextEventListNs = System.nanoTime();
     volatile String note = "";
 
     private VmWatch(VmWatchSpec spec, Consumer<Observation> sink) {
@@ -96,15 +100,16 @@ public final class VmWatch implements AutoCloseable {
     /** Events come in bursts, and a list made once after them says as much. */
     private void somethingHappened() {
         if (eventPending.compareAndSet(false, true)) {
-            long restMs = BETWEEN_EVENT_LISTS
-                    .minusNanos(System.nanoTime() - eventListNs)
-                    .toMillis();
+            long restMs = TimeUnit.NANOSECONDS.toMillis(nextEventListNs - System.nanoTime());
             later(this::listAfterEvents, Math.max(GATHER_EVENTS.toMillis(), restMs));
         }
     }
 
     private void listAfterEvents() {
-        eventListNs = System.nanoTime();
+        long nowNs = System.nanoTime();
+        eventLists.owe(LASTING_PAUSE.toNanos(), nowNs);
+        nextEventListNs = nowNs
+                + TimeUnit.MILLISECONDS.toNanos(Math.max(BETWEEN_EVENT_LISTS.toMillis(), eventLists.waitMs(nowNs)));
         eventPending.set(false);
         begin(0);
     }
