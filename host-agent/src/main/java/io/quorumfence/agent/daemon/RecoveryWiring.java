@@ -18,14 +18,17 @@ import io.quorumfence.agent.vm.host.LibvirtHypervisor;
 import io.quorumfence.agent.vm.host.ProcessHypervisor;
 import io.quorumfence.agent.vm.host.image.HookEvictions;
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.MacKeys;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the agent's part of automatic recovery from its configuration. */
 final class RecoveryWiring {
@@ -43,6 +46,7 @@ final class RecoveryWiring {
         CellConfig cell = config.cell();
         AgentConfig.Vms vms = config.vms();
         Path catalog = StoredCatalog.directory(config);
+        CellOfView cells = new CellOfView();
         return new RecoveryAgent(
                 new RecoveryAgent.Spec(
                         cell.host(),
@@ -59,7 +63,7 @@ final class RecoveryWiring {
                                         catalog.resolve("backup"),
                                         StoredCatalog.firmwareKeys(keys))),
                 new CorePermits(cell.host(), inbox, () -> loop.get().view().known(), replies),
-                () -> cellOf(loop.get().view()));
+                () -> cells.of(loop.get().view()));
     }
 
     static HookDisks evicting(HookDisks disks, AgentConfig config, RecoveryAgent recovery, Supplier<AgentLoop> loop) {
@@ -82,14 +86,24 @@ final class RecoveryWiring {
                 () -> disks.affectsHost() || loop.view().lease().isFrozen());
     }
 
-    private static Scan.Cell cellOf(CoreView view) {
-        return new Scan.Cell(
-                view.known(),
-                view.suspects(),
-                view.hookEnforces(),
-                view.unstartedPermits(),
-                view.vms().present(),
-                view.isAnyArmed(),
-                view.cellSwitch().order().disabled());
+    /** Each step of recovery asks, and the host's VMs seldom change between two. Belongs to recovery's thread. */
+    private static final class CellOfView {
+        private CoreView.@Nullable OwnVms vms;
+        private Optional<Set<VmId>> present = Optional.empty();
+
+        Scan.Cell of(CoreView view) {
+            if (!view.vms().equals(vms)) {
+                present = view.vms().present();
+            }
+            vms = view.vms();
+            return new Scan.Cell(
+                    view.known(),
+                    view.suspects(),
+                    view.hookEnforces(),
+                    view.unstartedPermits(),
+                    present,
+                    view.isAnyArmed(),
+                    view.cellSwitch().order().disabled());
+        }
     }
 }

@@ -2,6 +2,8 @@ package io.quorumfence.agent.vm.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.fencing.local.Await;
+import io.quorumfence.agent.vm.host.domain.QemuUsage;
 import io.quorumfence.agent.vm.host.image.MemoryReading;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -78,6 +80,26 @@ class UsageMeterTest {
         write("run/libvirt/qemu/db.pid", "");
         assertThat(meter.measure(List.of(DB), System.nanoTime()).orElseThrow().vms())
                 .isEmpty();
+    }
+
+    @Test
+    void aZombieDoesNotRun() throws IOException {
+        // The shell becomes a parent that reaps no child, and that child ends with its input.
+        Process parent = new ProcessBuilder("sh", "-c", "exec 3<&0; cat <&3 & echo $!; exec sleep 60").start();
+        try {
+            String pid = parent.inputReader().readLine();
+            assertThat(QemuUsage.runs(pid)).isTrue();
+
+            Await.until(
+                    "the parent sleeps",
+                    () -> parent.info().command().orElse("").endsWith("sleep"));
+            parent.getOutputStream().close();
+            Await.until("the child ends", () -> !QemuUsage.runs(pid));
+            assertThat(Path.of("/proc", pid)).exists();
+            assertThat(QemuUsage.runs("")).isFalse();
+        } finally {
+            parent.destroyForcibly();
+        }
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import io.quorumfence.model.VmTraits;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -42,6 +43,8 @@ final class DeclaredClasses {
      */
     record Taken(long startTicks, DeclaredClass declared, boolean due, long againNs) {}
 
+    private record Listed(List<VmSeen> vms, Map<VmId, VmTraits> traits) {}
+
     private final AgentContext context;
     private final RecordClient replica;
     private final InventoryView inventory;
@@ -49,6 +52,9 @@ final class DeclaredClasses {
 
     /** Which definitions were taken to the record. */
     private final Map<VmId, Taken> taken = new HashMap<>();
+
+    /** The VMs at the latest look, if that left nothing due. Looking at the same ones again would change nothing. */
+    private Optional<Listed> settled = Optional.empty();
 
     DeclaredClasses(AgentContext context, RecordClient replica, InventoryView inventory, LeaseView lease) {
         this.context = context;
@@ -61,6 +67,12 @@ final class DeclaredClasses {
         if (inventory.traits().isEmpty() || !lease.lives(nowNs) || !replica.isRead()) {
             return;
         }
+        Optional<Listed> now = Optional.of(new Listed(inventory.vms(), inventory.traits()));
+        settled = now.equals(settled) || takeAll(nowNs) ? now : Optional.empty();
+    }
+
+    /** Returns whether nothing is left due. */
+    private boolean takeAll(long nowNs) {
         CellRecord record = replica.known().orElseThrow();
         for (VmSeen seen : inventory.vms()) {
             VmTraits traits = inventory.traits().get(seen.vm());
@@ -71,6 +83,7 @@ final class DeclaredClasses {
         if (taken.size() > inventory.vms().size()) {
             taken.keySet().removeIf(vm -> !inventory.lists(vm));
         }
+        return taken.values().stream().noneMatch(Taken::due);
     }
 
     private void take(VmSeen seen, DeclaredClass declared, CellRecord record, long nowNs) {

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.vm.host.domain;
 
 import io.quorumfence.model.recovery.GuestStates;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -8,7 +9,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -21,24 +21,16 @@ public record QemuUsage(Path directory, long residentMiB, long swappedMiB) {
     /** Counted from the field after the program's name. The system time follows it. */
     private static final int USER_TIME_FIELD = 11;
 
-    private static final Pattern WAKES = Pattern.compile("\nvoluntary_ctxt_switches:\\s*(\\d+)");
-    private static final Pattern WRITTEN = Pattern.compile("\nwchar:\\s*(\\d+)");
-    private static final Pattern HALTED = Pattern.compile("\nState:\\s*[DTt]");
+    private static final Pattern HALTED = Pattern.compile("[DTt]");
 
     /** Empty if the VM does not run. */
     public static Optional<QemuUsage> of(String name) {
         return below(Path.of("/"), name);
     }
 
-    /** The same as whether {@link #of} finds it, for a fraction of the kernel's work. A zombie has no memory. */
-    public static boolean runs(String name) {
-        try {
-            long pid = Long.parseLong(
-                    read(Path.of("/run/libvirt/qemu/" + name + ".pid")).strip());
-            return !read(Path.of("/proc/" + pid + "/statm")).startsWith("0 ");
-        } catch (IOException | InvalidPathException | NumberFormatException e) {
-            return false;
-        }
+    /** Whether the process lives, by one system call. A zombie has no program. */
+    public static boolean runs(String pid) {
+        return new File("/proc/" + pid + "/exe").exists();
     }
 
     public static Optional<QemuUsage> below(Path root, String name) {
@@ -49,8 +41,8 @@ public record QemuUsage(Path directory, long residentMiB, long swappedMiB) {
             String status = read(directory.resolve("status"));
             return Optional.of(new QemuUsage(
                             directory,
-                            (kiB(status, "\nVmRSS:") + kiB(status, "\nHugetlbPages:")) >> 10,
-                            kiB(status, "\nVmSwap:") >> 10))
+                            (number(status, "\nVmRSS:") + number(status, "\nHugetlbPages:")) >> 10,
+                            number(status, "\nVmSwap:") >> 10))
                     .filter(process -> process.usedMiB() > 0);
         } catch (IOException | InvalidPathException | NumberFormatException e) {
             return Optional.empty();
@@ -83,9 +75,13 @@ public record QemuUsage(Path directory, long residentMiB, long swappedMiB) {
         try {
             Path thread = directory.resolve("task").resolve(directory.getFileName());
             String status = read(thread.resolve("status"));
-            long progress = Objects.hash(number(WAKES, status), writtenBytes(thread) >> 20, usedMiB() >> 8);
+            long progress = Objects.hash(
+                    number(status, "\nvoluntary_ctxt_switches:"), writtenBytes(thread) >> 20, usedMiB() >> 8);
             return Optional.of(new GuestStates.Qemu(
-                    name, id, progress, HALTED.matcher(status).find()));
+                    name,
+                    id,
+                    progress,
+                    HALTED.matcher(value(status, "\nState:")).lookingAt()));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -94,23 +90,25 @@ public record QemuUsage(Path directory, long residentMiB, long swappedMiB) {
     /** A kernel may keep no such count, or hide it. */
     private static long writtenBytes(Path thread) {
         try {
-            return number(WRITTEN, read(thread.resolve("io")));
+            return number(read(thread.resolve("io")), "\nwchar:");
         } catch (IOException e) {
             return 0;
         }
     }
 
-    private static long number(Pattern line, String text) {
-        Matcher found = line.matcher(text);
-        return found.find() ? Long.parseLong(found.group(1)) : 0;
+    /** 0 without such a line. Sizes are in KiB. */
+    private static long number(String text, String label) {
+        String value = value(text, label).replace(" kB", "");
+        return value.isEmpty() ? 0 : Long.parseLong(value);
     }
 
-    private static long kiB(String status, String label) {
-        int start = status.indexOf(label);
-        int end = status.indexOf(" kB", start);
-        return start < 0 || end < 0
-                ? 0
-                : Long.parseLong(status.substring(start + label.length(), end).strip());
+    private static String value(String text, String label) {
+        int start = text.indexOf(label);
+        int end = text.indexOf('\n', start + 1);
+        return start < 0
+                ? ""
+                : text.substring(start + label.length(), end < 0 ? text.length() : end)
+                        .strip();
     }
 
     private static String read(Path file) throws IOException {

@@ -44,7 +44,7 @@ public final class StatusFiles {
     private record Version(String file, Object inode, FileTime modified) {}
 
     /** One active VM, without the ids of its files and devices. */
-    private record Status(ChangedVm vm, long id, ActiveQemu.State state) {}
+    private record Status(ChangedVm vm, long id, String pid, ActiveQemu.State state) {}
 
     private final HostId self;
     private final Path directory;
@@ -67,10 +67,14 @@ public final class StatusFiles {
                 .toList();
     }
 
-    /** A file outlives its qemu while libvirt is down, so the process counts too. */
+    /**
+     * A file outlives its qemu while libvirt is down, so the process counts too.
+     *
+     * @param hasProcess is asked about each VM's process id
+     */
     public synchronized List<ActiveQemu> active(Predicate<String> hasProcess) {
         return current().values().stream()
-                .filter(one -> hasProcess.test(one.vm.name()))
+                .filter(one -> hasProcess.test(one.pid))
                 .map(one -> new ActiveQemu(one.vm.vm(), one.vm.name(), one.id, one.state, one.vm.images()))
                 .toList();
     }
@@ -101,6 +105,7 @@ public final class StatusFiles {
                         domain.xml().hasAttribute("id")
                                 ? Long.parseLong(domain.xml().getAttribute("id"))
                                 : -1,
+                        status.getAttribute("pid"),
                         state(status)));
     }
 

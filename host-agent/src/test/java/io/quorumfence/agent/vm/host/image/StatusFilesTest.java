@@ -56,15 +56,15 @@ class StatusFilesTest {
             String state, String reason, String job, ActiveQemu.State expected, @TempDir Path directory)
             throws IOException {
         Files.writeString(directory.resolve("db.xml"), """
-        <domstatus state='%s' reason='%s'><job type='none' async='%s'/>
+        <domstatus state='%s' reason='%s' pid='4711'><job type='none' async='%s'/>
           <domain id='7'><name>db</name><uuid>fd000000-0000-4000-8000-000000000001</uuid></domain>
         </domstatus>""".formatted(state, reason, job));
         StatusFiles files = new StatusFiles(new HostId("h1"), directory);
 
-        assertThat(files.active("db"::equals))
+        assertThat(files.active("4711"::equals))
                 .singleElement()
                 .extracting(ActiveQemu::id, ActiveQemu::state)
                 .containsExactly(7L, expected);
-        assertThat(files.active(name -> false)).as("its qemu is gone").isEmpty();
+        assertThat(files.active(pid -> false)).as("its qemu is gone").isEmpty();
     }
 }
