@@ -34,17 +34,18 @@ demote() {
     peers "$demoted" | $each del-peer --force
 }
 
-# drbdadm gives up on all its resources when one fails.
+# drbdadm gives up on all its resources when one fails, and connects none if it cannot attach a disk. No disk was
+# detached here, so one that is missing has failed or was set aside.
 connect() {
-    drbdadm adjust "$@" && return
+    drbdadm adjust --skip-disk "$@" && return
     for pause in 1 5; do
         sleep $pause
         for name; do
             shift
-            drbdadm adjust "$name" || set -- "$@" "$name"
+            drbdadm adjust --skip-disk "$name" || set -- "$@" "$name"
         done
     done
-    for name; do echo "DRBD resource $name may be disconnected. Run: drbdadm adjust $name"; done
+    for name; do echo "DRBD resource $name may be disconnected. Run: drbdadm adjust --skip-disk $name"; done
 }
 
 work() {

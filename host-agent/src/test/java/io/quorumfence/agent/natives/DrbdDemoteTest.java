@@ -30,6 +30,7 @@ class DrbdDemoteTest {
             case \\$1 in
                 events2) cat status; [ ! -e later ] || mv later status ;;
                 sh-resources) cat known ;;
+                adjust) [ "\\$2" = --skip-disk ] || [ ! -e bad-disk ] || exit 1 ;;
             esac
             case "\\$* " in $REFUSED) exit 17 ;; esac
             END
@@ -57,7 +58,7 @@ class DrbdDemoteTest {
                         + "del-peer ".repeat(180) + "adjust ");
         assertThat(calls)
                 .doesNotHaveDuplicates()
-                .contains("disconnect --force r9 2", "secondary --force r9", "adjust " + names(90))
+                .contains("disconnect --force r9 2", "secondary --force r9", "adjust --skip-disk " + names(90))
                 .noneMatch(call -> call.contains("r100"));
         assertThat(dir.resolve("run/qf-drbd-demote")).isEmptyDirectory();
     }
@@ -68,7 +69,7 @@ class DrbdDemoteTest {
         status("status", 1, FROZEN);
         Files.writeString(dir.resolve("known"), "r0");
 
-        assertThat(demote("r0", "nothing")).contains("adjust r0");
+        assertThat(demote("r0", "nothing")).contains("adjust --skip-disk r0");
         assertThat(Files.readAllLines(dir.resolve("urgent")))
                 .containsOnly("events2 on 1", "sh-resources on 1", "disconnect on 1", "secondary on 1");
     }
@@ -83,7 +84,7 @@ class DrbdDemoteTest {
         Files.writeString(dir.resolve("known"), "r0 r2 r11");
 
         assertThat(demote("r0 r1 all ../r2 r2", "nothing"))
-                .contains("secondary --force r2", "adjust r2")
+                .contains("secondary --force r2", "adjust --skip-disk r2")
                 .noneMatch(call -> call.matches(".* r[01].*"));
         assertThat(dir.resolve("log")).content().contains("r1 cannot be demoted", "r2 was suspended");
         assertThat(dir.resolve("code")).hasContent("64");
@@ -108,11 +109,25 @@ class DrbdDemoteTest {
                         "secondary --force r2",
                         "del-peer --force r2 1",
                         "del-peer --force r2 2");
-        assertThat(calls).containsOnlyOnce("adjust r1", "adjust r2");
+        assertThat(calls).containsOnlyOnce("adjust --skip-disk r1", "adjust --skip-disk r2");
         assertThat(dir.resolve("log"))
                 .content()
-                .contains("r0 may be disconnected", "r0 cannot be", "r1 cannot be", "r2 was suspended");
+                .contains("r0 may be disconnected. Run: drbdadm adjust --skip-disk r0")
+                .contains("r0 cannot be", "r1 cannot be", "r2 was suspended");
         assertThat(demote("r0 r1", "nothing")).isEqualTo(calls);
+    }
+
+    /** The real drbdadm attaches disks before it connects, and ends at the first step that fails. */
+    @Test
+    void reconnectsAResourceWhoseDiskHasFailed() throws Exception {
+        status("status", 1, FROZEN);
+        Files.writeString(dir.resolve("known"), "r0");
+        Files.createFile(dir.resolve("bad-disk"));
+
+        assertThat(demote("r0", "nothing"))
+                .filteredOn(call -> call.startsWith("adjust"))
+                .hasSize(1);
+        assertThat(dir.resolve("log")).content().contains("r0 was suspended").doesNotContain("may be disconnected");
     }
 
     private List<String> demote(String names, String refused) throws IOException, InterruptedException {

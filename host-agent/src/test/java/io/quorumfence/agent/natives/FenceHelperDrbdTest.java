@@ -78,7 +78,7 @@ class FenceHelperDrbdTest {
         assertThat(host.fence(vm).verdict()).isEqualTo("confirmedDead");
         assertThat(Files.readAllLines(dir.resolve("calls")))
                 .filteredOn(call -> call.startsWith("adjust"))
-                .containsExactly("adjust diskless two-volumes r0");
+                .containsExactly("adjust --skip-disk diskless two-volumes r0");
         assertThat(host.run().resolve("drbd")).isEmptyDirectory();
     }
 
