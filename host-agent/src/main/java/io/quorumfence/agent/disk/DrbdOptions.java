@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /**
  * The options of one resource, from {@code drbdsetup show}, which leaves defaults out. It keeps no other option,
@@ -25,7 +26,7 @@ record DrbdOptions(List<String> lines, Map<String, List<String>> peers) {
     private static final Pattern NAME = Pattern.compile("(?m)^\\s*_name\\s+\"?([^\\s\";]+)");
     private static final Pattern OPTION = Pattern.compile("(?m)^\\s*(protocol|quorum|quorum-minimum-redundancy|fencing"
             + "|on-no-quorum|on-no-data-accessible|on-suspended-primary-outdated|auto-promote|allow-two-primaries"
-            + "|allow-remote-read|peer-tiebreaker|ping-timeout)\\s+\"?([\\w-]+)\"?;");
+            + "|allow-remote-read|peer-tiebreaker|ping-int|ping-timeout)\\s+\"?([\\w-]+)\"?;");
 
     /** By the resource's name. */
     static Map<String, DrbdOptions> parse(String output) {
@@ -53,6 +54,16 @@ record DrbdOptions(List<String> lines, Map<String, List<String>> peers) {
     }
 
     Optional<String> value(String option) {
+        return value(lines, option);
+    }
+
+    /** A numeric option of each connection. */
+    LongStream ofEachPeer(String option, long byDefault) {
+        return peers.values().stream()
+                .mapToLong(own -> value(own, option).map(Long::parseLong).orElse(byDefault));
+    }
+
+    private static Optional<String> value(List<String> lines, String option) {
         return lines.stream()
                 .filter(line -> line.startsWith(option + " "))
                 .map(line -> line.substring(option.length() + 1))

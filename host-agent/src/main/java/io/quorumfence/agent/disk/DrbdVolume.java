@@ -182,7 +182,12 @@ record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions optio
             all.add(advice(
                     true, "after a host's loss, writes depend on DRBD's fence handler", "set fencing dont-care"));
         }
-        if (options.value("ping-timeout").isEmpty()) {
+        long pingIntS = options.ofEachPeer("ping-int", 10).max().orElse(0);
+        if (pingIntS > 5) {
+            all.add(advice(
+                    false, "DRBD may notice a cut link only after more than " + pingIntS + " s", "set ping-int 5"));
+        }
+        if (options.ofEachPeer("ping-timeout", 5).anyMatch(tenths -> tenths <= 5)) {
             all.add(advice(false, "DRBD drops a busy peer that does not answer within 0.5 s", "set ping-timeout 30"));
         }
         if (!options.has("on-no-data-accessible suspend-io")) {

@@ -202,9 +202,25 @@ class DrbdVolumeTest {
                         "on-no-quorum",
                         "on-no-data-accessible",
                         "on-suspended-primary-outdated",
+                        "ping-int",
                         "ping-timeout",
                         "allow-two-primaries");
         assertThat(dir.resolve("drbdsetup.calls")).hasContent("show\nevents2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ping-int, '', set ping-int 5",
+        "ping-int, ping-int 6;, set ping-int 5",
+        "ping-int, ping-int 2;, ''",
+        "ping-timeout, '', set ping-timeout 30",
+        "ping-timeout, ping-timeout 3;, set ping-timeout 30"
+    })
+    void checksThePingsOfEachConnection(String option, String ofOnePeer, String remedy) throws IOException {
+        DrbdVolume volume = volume("io-error/kvm1", show -> show.replaceFirst(option + "\\s+\\d+;", ofOnePeer));
+
+        assertThat(volume.advice("9.3.3").stream().map(Disks.Advice::remedy).filter(text -> text.contains("ping")))
+                .isEqualTo(remedy.isEmpty() ? List.of() : List.of(remedy));
     }
 
     private static DrbdVolume volume(String name) throws IOException {
