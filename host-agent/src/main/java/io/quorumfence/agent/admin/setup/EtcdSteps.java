@@ -141,7 +141,8 @@ record EtcdSteps(SurveyedCell state) {
 
     private void check(SurveyedHost host, Plan plan) {
         if (!has(host, "installed")) {
-            plan.refuse(host.name() + ": install the packages etcd-server and etcd-client, or etcd on RPM systems");
+            plan.refuse(host.name() + ": install the packages etcd-server and etcd-client, or on RHEL etcd from"
+                    + " PostgreSQL's repository pgdg-rhel9-extras (docs/reference/storages.md#the-cells-own-etcd)");
         } else if (has(host, "outdated")) {
             plan.refuse(host.name() + ": install etcd 3.4 or later; its present version cannot add members safely");
         }
