@@ -268,9 +268,7 @@ public final class CloudStackChecks {
         return forecasts
                 .current()
                 .map(all -> Stream.concat(
-                                forecasts.storageFaults().stream()
-                                        .map(text -> new CheckResult(
-                                                "WARN", STORAGE, text, AlertCode.CLOUD_STORAGE.remedy())),
+                                storages(),
                                 all.entrySet().stream()
                                         .filter(host -> host.getValue().stream()
                                                 .anyMatch(vm -> vm.cloud().isHa()))
@@ -281,6 +279,14 @@ public final class CloudStackChecks {
                         CAPACITY,
                         "the spare capacity is not checked: " + cause.getMessage(),
                         "check the user's role and the management server's load"));
+    }
+
+    private Stream<CheckResult> storages() {
+        String look = "look for offline and evicted hosts yourself, with linstor node list";
+        return Stream.concat(
+                forecasts.storageFaults().stream()
+                        .map(text -> new CheckResult("WARN", STORAGE, text, AlertCode.CLOUD_STORAGE.remedy())),
+                forecasts.uncheckedStorages().stream().map(text -> new CheckResult("WARN", STORAGE, text, look)));
     }
 
     private static CheckResult capacity(HostId host, List<Restart> restarts) {

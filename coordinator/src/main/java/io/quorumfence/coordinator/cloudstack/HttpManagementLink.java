@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.config.CloudStackSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpResponseExpectation;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
@@ -25,11 +26,13 @@ import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLException;
 
 /** Signs requests and posts them, so that no key is in a URL. After a failure it turns to the next server. */
 final class HttpManagementLink implements ManagementLink {
@@ -37,14 +40,20 @@ final class HttpManagementLink implements ManagementLink {
     private static final long ANSWER_MS = 30_000;
     private static final long PROBE_MS = 5_000;
     private static final int NFS_PORT = 2049;
+    private static final int UNAUTHORIZED = 401;
     /** More than the planner and the checks use at once, so that no signed request waits for a connection. */
     private static final int CONNECTIONS = 256;
 
     private final Vertx vertx;
     private final CloudStackSettings settings;
     private final WebClient client;
-    /** It trusts Java's authorities, as CloudStack's plugin does. */
+    /** It trusts Java's authorities, and has no token. */
     private final WebClient linstor;
+    /**
+     * It takes any certificate, because a controller with tokens signs its own. It sends no
+     * credentials, and learns no more than a connection to an NFS server does.
+     */
+    private final WebClient linstorHealth;
 
     private final NetClient nfs;
     private int current;
@@ -59,6 +68,8 @@ final class HttpManagementLink implements ManagementLink {
                 .setFollowRedirects(false)
                 .setUserAgent("quorumfence-coordinator");
         linstor = WebClient.create(vertx, new WebClientOptions(options).setFollowRedirects(true));
+        linstorHealth = WebClient.create(
+                vertx, new WebClientOptions(options).setTrustAll(true).setVerifyHost(false));
         nfs = vertx.createNetClient(new NetClientOptions().setConnectTimeout(CONNECT_MS));
         if (settings.ca() != null) {
             options.setTrustOptions(
@@ -93,16 +104,30 @@ final class HttpManagementLink implements ManagementLink {
     }
 
     @Override
-    public Future<JsonArray> probe(URI server) {
-        Future<JsonArray> answer = server.getScheme().equals(PoolReader.NFS)
+    public Future<Optional<JsonArray>> probe(URI server) {
+        Future<Optional<JsonArray>> answer = server.getScheme().equals(PoolReader.NFS)
                 ? nfs.connect(server.getPort() < 0 ? NFS_PORT : server.getPort(), PoolReader.address(server))
                         .compose(NetSocket::close)
-                        .map(new JsonArray())
+                        .map(Optional.empty())
                 : linstor.getAbs(server + "/v1/nodes")
                         .timeout(PROBE_MS)
                         .send()
-                        .compose(response -> vertx.executeBlocking(() -> nodes(response), false));
+                        .compose(
+                                response -> response.statusCode() == UNAUTHORIZED
+                                        ? health(server)
+                                        : vertx.executeBlocking(() -> Optional.of(nodes(response)), false),
+                                cause -> cause instanceof SSLException ? health(server) : Future.failedFuture(cause));
         return answer.timeout(PROBE_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** LINSTOR asks for no token on this path, and does not redirect it. */
+    private Future<Optional<JsonArray>> health(URI server) {
+        return linstorHealth
+                .getAbs(server + "/health")
+                .timeout(PROBE_MS)
+                .send()
+                .expecting(HttpResponseExpectation.SC_OK)
+                .map(Optional.empty());
     }
 
     private static JsonArray nodes(HttpResponse<Buffer> response) {

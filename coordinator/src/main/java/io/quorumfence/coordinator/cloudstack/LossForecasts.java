@@ -42,6 +42,7 @@ final class LossForecasts {
 
     private Map<HostId, List<Restart>> latest = Map.of();
     private List<String> storageFaults = List.of();
+    private List<String> uncheckedStorages = List.of();
     private @Nullable Future<Map<HostId, List<Restart>>> reading;
     private long dueNs = Long.MIN_VALUE;
     private long idleNs;
@@ -103,6 +104,7 @@ final class LossForecasts {
         hosts.get().forEach(host -> forecast.without(host).ifPresent(vms -> byHost.put(host, vms)));
         latest = byHost;
         storageFaults = forecast.storageFaults();
+        uncheckedStorages = forecast.uncheckedStorages();
         return byHost;
     }
 
@@ -114,6 +116,10 @@ final class LossForecasts {
     /** By the last reading that succeeded. */
     List<String> storageFaults() {
         return storageFaults;
+    }
+
+    List<String> uncheckedStorages() {
+        return uncheckedStorages;
     }
 
     Optional<String> overdue(long nowNs) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The conventions of CloudStack's API: the envelope of an answer, errors, paged lists and asynchronous jobs. */
@@ -125,7 +126,7 @@ final class ManagementApi {
         });
     }
 
-    Future<JsonArray> probe(URI server) {
+    Future<Optional<JsonArray>> probe(URI server) {
         return link.probe(server);
     }
 

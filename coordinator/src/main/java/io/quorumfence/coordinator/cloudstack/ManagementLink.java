@@ -8,6 +8,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.util.Map;
+import java.util.Optional;
 
 /** The way to a management server. No method blocks. */
 public interface ManagementLink {
@@ -23,10 +24,10 @@ public interface ManagementLink {
     }
 
     /**
-     * Gives the nodes of a LINSTOR controller, and none for an NFS server that accepts a connection. Fails within a
-     * bounded time otherwise.
+     * Gives the nodes of a LINSTOR controller. Empty for a healthy controller that keeps them from us, and for an NFS
+     * server that accepts a connection. Fails within a bounded time otherwise.
      */
-    default Future<JsonArray> probe(URI server) {
+    default Future<Optional<JsonArray>> probe(URI server) {
         return Future.failedFuture("this link reaches no storage");
     }
 

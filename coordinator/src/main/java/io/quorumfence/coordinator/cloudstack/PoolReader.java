@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Lists the primary storages that depend on one server and asks each server. The forecast then knows where a start
@@ -36,13 +37,20 @@ record PoolReader(ManagementApi api) {
                                 .map(host -> host.getString("clusterid", ""))
                                 .filter(clusters::contains)
                                 .collect(Collectors.toSet());
-                        if (!users.isEmpty() && pool.getLong("disksizeallocated", 1L) > 0) {
+                        if (!users.isEmpty() && mayHaveGuests(pool)) {
                             server(pool).ifPresent(server -> pools.add(ask(pool.getString("name", ""), users, server)));
                         }
                     }
                     return Future.all(pools);
                 })
                 .map(all -> all.<CloudPool>list());
+    }
+
+    /** Maintenance stops or moves a pool's guests, but leaves its volumes. A disabled pool keeps its guests. */
+    private static boolean mayHaveGuests(JsonObject pool) {
+        return pool.getLong("disksizeallocated", 1L) > 0
+                && !"Maintenance".equals(pool.getString("state"))
+                && Set.of("KVM", "Any", "None").contains(pool.getString("hypervisor", "Any"));
     }
 
     /** LINSTOR's plugin stores the controller's URL as the address. */
@@ -64,17 +72,20 @@ record PoolReader(ManagementApi api) {
     private Future<CloudPool> ask(String name, Set<String> clusters, URI server) {
         boolean isNfs = server.getScheme().equals(NFS);
         return api.probe(server)
-                .map(nodes ->
-                        nodes.stream().map(node -> node((JsonObject) node)).toList())
-                .map(nodes -> new CloudPool(name, clusters, isNfs, address(server), "", nodes))
-                .otherwise(cause -> new CloudPool(name, clusters, isNfs, address(server), Causes.of(cause), List.of()));
+                .map(listed -> listed.map(nodes ->
+                        nodes.stream().map(node -> node((JsonObject) node)).toList()))
+                .map(nodes -> new CloudPool(name, clusters, isNfs, address(server), "", nodes.orElse(null)))
+                .otherwise(cause -> new CloudPool(name, clusters, isNfs, address(server), Causes.of(cause), null));
     }
 
     private static CloudPool.Node node(JsonObject node) {
         List<String> names = new ArrayList<>(List.of(node.getString("name", "")));
         ManagementApi.items(node, "net_interfaces").forEach(nic -> names.add(nic.getString("address", "")));
-        boolean isEvicted = node.getJsonArray("flags", new JsonArray()).contains(CloudPool.EVICTED);
         return new CloudPool.Node(
-                names, isEvicted ? CloudPool.EVICTED : node.getString("connection_status", "UNKNOWN"));
+                names,
+                Stream.of(CloudPool.EVICTED, "EVACUATE")
+                        .filter(node.getJsonArray("flags", new JsonArray())::contains)
+                        .findFirst()
+                        .orElse(node.getString("connection_status", "UNKNOWN")));
     }
 }

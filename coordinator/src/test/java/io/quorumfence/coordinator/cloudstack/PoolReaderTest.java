@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,8 +63,9 @@ class PoolReaderTest {
         JsonObject pool = JsonObject.of("name", "p", "type", type, "ipaddress", address, "scope", scope)
                 .put(scope.equals("ZONE") ? "zoneid" : "clusterid", place)
                 .put("disksizeallocated", allocated);
-        Future<JsonArray> answer = answers
-                ? Future.succeededFuture(JsonArray.of(JsonObject.of("name", "kvm1", "connection_status", "ONLINE")))
+        Future<Optional<JsonArray>> answer = answers
+                ? Future.succeededFuture(
+                        Optional.of(JsonArray.of(JsonObject.of("name", "kvm1", "connection_status", "ONLINE"))))
                 : Future.failedFuture("timeout");
 
         List<CloudPool> pools = new PoolReader(new ManagementApi(link(pool, answer)))
@@ -81,14 +83,35 @@ class PoolReaderTest {
                 .matches(fault);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Up, KVM, 1",
+        "Up, Any, 1",
+        "Disabled, KVM, 1",
+        "PrepareForMaintenance, KVM, 1",
+        "ErrorInMaintenance, KVM, 1",
+        "Maintenance, KVM, 0",
+        "Up, VMware, 0"
+    })
+    void asksOnlyPoolsOnWhichOurGuestsMayRun(String state, String hypervisor, int asked) {
+        JsonObject pool = JsonObject.of("type", "NetworkFilesystem", "ipaddress", "192.0.2.9", "clusterid", "c");
+
+        assertThat(read(pool.put("state", state).put("hypervisor", hypervisor), Future.failedFuture("timeout")))
+                .hasSize(asked);
+    }
+
+    private static List<CloudPool> read(JsonObject pool, Future<Optional<JsonArray>> answer) {
+        return new PoolReader(new ManagementApi(link(pool, answer)))
+                .read(List.of(JsonObject.of("clusterid", "c")), Set.of("c"))
+                .result();
+    }
+
     @Test
     void readsTheNodesOfARealController() throws IOException {
         JsonArray nodes = new JsonArray(Files.readString(Path.of("src/test/resources/linstor-1.33.2/nodes.json")));
         JsonObject pool = JsonObject.of("type", "Linstor", "ipaddress", "http://192.0.2.9:3370", "clusterid", "c");
 
-        List<CloudPool> pools = new PoolReader(new ManagementApi(link(pool, Future.succeededFuture(nodes))))
-                .read(List.of(JsonObject.of("clusterid", "c")), Set.of("c"))
-                .result();
+        List<CloudPool> pools = read(pool, Future.succeededFuture(Optional.of(nodes)));
 
         assertThat(pools.get(0).nodes())
                 .contains(
@@ -113,7 +136,7 @@ class PoolReaderTest {
         }
     }
 
-    private static ManagementLink link(JsonObject pool, Future<JsonArray> answer) {
+    private static ManagementLink link(JsonObject pool, Future<Optional<JsonArray>> answer) {
         return new ManagementLink() {
             @Override
             public Future<JsonObject> send(String command, Map<String, String> query) {
@@ -122,7 +145,7 @@ class PoolReaderTest {
             }
 
             @Override
-            public Future<JsonArray> probe(URI server) {
+            public Future<Optional<JsonArray>> probe(URI server) {
                 return answer;
             }
 

@@ -81,6 +81,7 @@ public final class TestCloudApi {
     /** A primary storage of the first cluster. A coordinator probes the address, so the test must own it. */
     public JsonObject addPool(String type, String address) {
         JsonObject pool = JsonObject.of("name", "primary", "type", type, "ipaddress", address, "scope", "CLUSTER");
+        pool.put("state", "Up").put("hypervisor", "KVM");
         pools.add(pool.put("clusterid", "cluster1").put("zoneid", "zone1"));
         return pool;
     }

@@ -194,9 +194,11 @@ public final class SimCloudStack implements TestCloud.World {
         }
 
         @Override
-        public Future<JsonArray> probe(URI server) {
+        public Future<Optional<JsonArray>> probe(URI server) {
             JsonArray nodes = storageNodes;
-            return nodes == null ? pause(5_000).compose(now -> Future.failedFuture("timeout")) : pause(5).map(nodes);
+            return nodes == null
+                    ? pause(5_000).compose(now -> Future.failedFuture("timeout"))
+                    : pause(5).map(Optional.of(nodes));
         }
 
         private Future<JsonObject> serve(String command, Map<String, String> parameters) {

@@ -112,8 +112,12 @@ class CloudStackChecksTest {
         AtomicReference<String> nodes = new AtomicReference<>(nodes("192.0.2.1", "ONLINE", ""));
         HttpServer controller = HttpServer.create(new InetSocketAddress("127.0.0.2", 0), 0);
         controller.createContext("/v1/nodes", exchange -> {
-            exchange.sendResponseHeaders(200, 0);
+            exchange.sendResponseHeaders(nodes.toString().contains("Unauthorized") ? 401 : 200, 0);
             exchange.getResponseBody().write(nodes.toString().getBytes(UTF_8));
+            exchange.close();
+        });
+        controller.createContext("/health", exchange -> {
+            exchange.sendResponseHeaders(200, -1);
             exchange.close();
         });
         controller.start();
@@ -133,8 +137,14 @@ class CloudStackChecksTest {
             mustForecast(coordinator, "run linstor node restore h2");
             nodes.set(nodes("192.0.2.1", "OFFLINE", ""));
             mustForecast(coordinator, "LINSTOR has h2 as OFFLINE");
+            nodes.set(nodes("192.0.2.1", "ONLINE", "EVACUATE"));
+            mustForecast(coordinator, "LINSTOR has h2 as EVACUATE");
             nodes.set("[]");
             mustForecast(coordinator, "LINSTOR has no node h2");
+            nodes.set("[{\"message\": \"Unauthorized: token invalid or not provided\"}]");
+            assertThat(qf(coordinator, "cloudstack").out().replaceAll("\\s+", " "))
+                    .contains("if h1 fails, CloudStack has room", "its nodes are not checked");
+            assertThat(qf(coordinator, "status").out()).doesNotContain("LINSTOR");
             nodes.set("<html>");
             mustForecast(coordinator, "no list of nodes");
             controller.stop(0);

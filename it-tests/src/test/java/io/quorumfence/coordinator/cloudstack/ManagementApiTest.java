@@ -12,8 +12,10 @@ import io.quorumfence.lab.ground.Command;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.cloudstack.TestCloud;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
 import java.net.URI;
@@ -23,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -148,6 +151,43 @@ class ManagementApiTest {
         assertThatThrownBy(() -> count.apply("localhost", null)).hasMessageContaining("SSL");
         assertThatThrownBy(() -> count.apply("127.0.0.1", keys.authorityCertificate()))
                 .hasMessageContaining("SSL");
+    }
+
+    /** As LINSTOR 1.34 with tokens: its HTTP port sends {@code /v1} on to HTTPS, unless that is switched off. */
+    @Test
+    void aSecuredLinstorControllerAnswersWhileItIsHealthy(@TempDir Path directory) {
+        CellKeys.make(directory).certify("localhost", directory, "server");
+        PemKeyCertOptions pair =
+                new PemKeyCertOptions().addCertPath(directory + "/server.pem").addKeyPath(directory + "/server.key");
+        AtomicInteger health = new AtomicInteger();
+        Handler<HttpServerRequest> api = request -> request.response()
+                .setStatusCode(request.path().equals("/health") ? health.get() : 401)
+                .end();
+        URI https = serve(new HttpServerOptions().setSsl(true).setKeyCertOptions(pair), api);
+        URI redirecting = serve(new HttpServerOptions(), request -> {
+            if (request.path().startsWith("/v1")) {
+                request.response()
+                        .setStatusCode(302)
+                        .putHeader("Location", https + request.path())
+                        .end();
+            } else {
+                api.handle(request);
+            }
+        });
+        ManagementLink link = new HttpManagementLink(vertx, new CloudStackSettings(List.of(), "", "", null, false));
+
+        for (URI controller : List.of(serve(new HttpServerOptions(), api), redirecting, https)) {
+            health.set(200);
+            assertThat(await(link.probe(controller))).isEmpty();
+            health.set(500);
+            assertThatThrownBy(() -> await(link.probe(controller))).hasMessageContaining("500");
+        }
+    }
+
+    private URI serve(HttpServerOptions options, Handler<HttpServerRequest> handler) {
+        int port = await(vertx.createHttpServer(options).requestHandler(handler).listen(0, "127.0.0.1"))
+                .actualPort();
+        return URI.create((options.isSsl() ? "https" : "http") + "://127.0.0.1:" + port);
     }
 
     @Test

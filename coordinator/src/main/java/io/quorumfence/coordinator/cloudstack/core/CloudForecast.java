@@ -73,6 +73,11 @@ public final class CloudForecast {
                 .toList();
     }
 
+    /** A sentence for each primary storage whose faults {@link #storageFaults} may miss. */
+    public List<String> uncheckedStorages() {
+        return pools.stream().flatMap(pool -> pool.unchecked().stream()).toList();
+    }
+
     private Stream<String> storageLostWith(CloudHost host) {
         return pools.stream()
                 .filter(pool -> pool.serves(host))

@@ -6,23 +6,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A primary storage whose VMs start only while one server answers: an NFS server or a LINSTOR controller.
  *
  * @param clusters the ids of those that use it
  * @param error why the server gave no answer; empty if it gave one
- * @param nodes LINSTOR's
+ * @param nodes null unless a LINSTOR controller has listed them
  */
 public record CloudPool(
-        String name, Set<String> clusters, boolean isNfs, String address, String error, List<Node> nodes) {
+        String name,
+        Set<String> clusters,
+        boolean isNfs,
+        String address,
+        String error,
+        @Nullable List<Node> nodes) {
     public static final String EVICTED = "EVICTED";
 
     /**
      * A satellite.
      *
      * @param names its name and its addresses
-     * @param state {@link #EVICTED}, or the state of its connection
+     * @param state a flag under which LINSTOR puts no resource there, such as {@link #EVICTED}, or else the state of
+     *     its connection
      */
     public record Node(List<String> names, String state) {}
 
@@ -31,6 +38,14 @@ public record CloudPool(
         return error.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Phrases.ended(label() + " does not answer the coordinator: " + error));
+    }
+
+    /** A sentence if LINSTOR answers, but does not say whether the hosts can take VMs. */
+    Optional<String> unchecked() {
+        return isNfs || !error.isEmpty() || nodes != null
+                ? Optional.empty()
+                : Optional.of(label() + " answers, but its nodes are not checked, because it wants a token or Java"
+                        + " does not trust its certificate.");
     }
 
     /** A sentence if the server runs on this host, which may have further names. */
@@ -43,7 +58,7 @@ public record CloudPool(
 
     /** A sentence on why this host can take no VM of the pool, although the server answers. */
     Optional<String> refusal(CloudHost host) {
-        if (isNfs || !error.isEmpty() || !serves(host)) {
+        if (nodes == null || !serves(host)) {
             return Optional.empty();
         }
         return nodesOf(host)
@@ -68,7 +83,9 @@ public record CloudPool(
     }
 
     private Stream<Node> nodesOf(CloudHost host) {
-        return nodes.stream().filter(node -> node.names().stream().anyMatch(one -> isNamed(host, one)));
+        return Stream.ofNullable(nodes)
+                .flatMap(List::stream)
+                .filter(node -> node.names().stream().anyMatch(one -> isNamed(host, one)));
     }
 
     private static boolean isNamed(CloudHost host, String name) {
