@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -128,9 +129,9 @@ public final class Disks {
                 .orElse("");
     }
 
-    /** Checks an image through librbd. Blocks. */
-    public DiskAnswer checkRbd(String image, DiskSource.Ceph ceph, String key) {
-        return LibRbd.check(image, ceph, key, programs);
+    /** Checks an image through librbd, with the values of libvirt's secrets. Blocks. */
+    public DiskAnswer checkRbd(String image, DiskSource.Ceph ceph, Function<String, Optional<byte[]>> secrets) {
+        return LibRbd.check(image, ceph, secrets, programs);
     }
 
     /** The same for many disks, with each advice once. */

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.w3c.dom.Element;
@@ -36,19 +37,35 @@ public final class LibRbd {
     }
 
     /**
-     * The key in one of libvirt's secrets; the empty text if there is none.
+     * The key of this login, which is the empty text if it names no secret. There is none if the secret is hidden.
      *
-     * @param value what libvirt hands out. It keeps a private secret only in a file for root
+     * @param values what libvirt hands out for a secret. It keeps a private one only in a file for root, which it
+     *     encrypts since 12.1
      */
-    public static String key(String secret, Optional<byte[]> value) {
+    static Optional<String> key(DiskSource.Ceph login, Function<String, Optional<byte[]>> values) {
+        return login.secret().isEmpty()
+                ? Optional.of("")
+                : values.apply(login.secret())
+                        .map(Base64.getEncoder()::encodeToString)
+                        .or(() -> stored(login.secret()))
+                        .filter(key -> !key.isEmpty());
+    }
+
+    private static Optional<String> stored(String secret) {
         try {
-            return value.isPresent() || !secret.matches("[-\\p{XDigit}]{36}")
-                    ? value.map(Base64.getEncoder()::encodeToString).orElse("")
-                    : Files.readString(Path.of("/etc/libvirt/secrets", secret + ".base64"))
-                            .strip();
+            return secret.matches("[-\\p{XDigit}]{36}")
+                    ? Optional.of(Files.readString(Path.of("/etc/libvirt/secrets", secret + ".base64"))
+                            .strip())
+                    : Optional.empty();
         } catch (IOException e) {
-            return "";
+            return Optional.empty();
         }
+    }
+
+    /** Why {@link #key} gives none. */
+    public static String noKey(DiskSource.Ceph login) {
+        return "libvirt does not hand out the Ceph key in its secret " + login.secret()
+                + ", which may be private; since 12.1 it also encrypts a private secret's file";
     }
 
     /** What {@code qf-lane} reads on standard input, where no other process sees the key. */
@@ -61,9 +78,15 @@ public final class LibRbd {
         return Stream.of(image, ceph.snapshot(), ceph.config(), ceph.user(), monitors, key, "" + seconds);
     }
 
-    static DiskAnswer check(String image, DiskSource.Ceph ceph, String key, DiskPrograms programs) {
+    static DiskAnswer check(
+            String image, DiskSource.Ceph ceph, Function<String, Optional<byte[]>> secrets, DiskPrograms programs) {
+        Optional<String> key = key(ceph, secrets);
+        if (key.isEmpty()) {
+            programs.complain(noKey(ceph));
+            return DiskAnswer.UNKNOWN;
+        }
         StringBuilder line = new StringBuilder();
-        programs.worker("--look-rbd", input(image, ceph, key), line::append);
+        programs.worker("--look-rbd", input(image, ceph, key.get()), line::append);
         DiskAnswer state = DiskAnswer.parse(line.toString());
         if (state.equals(DiskAnswer.UNKNOWN) && !line.isEmpty()) {
             programs.complain("librbd: " + line);

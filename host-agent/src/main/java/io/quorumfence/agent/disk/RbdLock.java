@@ -7,6 +7,7 @@ import io.quorumfence.agent.libvirt.LibvirtClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +32,8 @@ public record RbdLock(String image, DiskSource.Ceph login) {
         DENIED,
         /** It may not, but this image has no such lock. */
         NOT_NEEDED,
+        /** The agent cannot log in to ask. */
+        NO_KEY,
         UNKNOWN
     }
 
@@ -45,14 +48,19 @@ public record RbdLock(String image, DiskSource.Ceph login) {
     }
 
     /** Asks libvirt, and blocks. */
-    public String key(LibvirtClient client) {
-        return login.secret().isEmpty() ? "" : LibRbd.key(login.secret(), client.cephSecret(login.secret()));
+    public Optional<String> key(LibvirtClient client) {
+        return LibRbd.key(login, client::cephSecret);
+    }
+
+    /** For a start that goes on without an eviction. */
+    public void logNoKey() {
+        LOG.warn("The agent cannot look at the lock of image {}: {}", image, LibRbd.noKey(login));
     }
 
     /** Takes the key from the libvirt at this URI, and changes nothing in Ceph. Blocks. */
     public Right test(String libvirtUri) {
         try {
-            return testWith(Libvirt.once(libvirtUri, this::key));
+            return Libvirt.once(libvirtUri, this::key).map(this::testWith).orElse(Right.NO_KEY);
         } catch (IOException e) {
             return Right.UNKNOWN;
         }

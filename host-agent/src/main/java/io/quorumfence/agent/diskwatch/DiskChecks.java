@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,14 +28,15 @@ final class DiskChecks {
     private static final Logger LOG = LoggerFactory.getLogger(DiskChecks.class);
 
     private final Disks disks;
-    private final UnaryOperator<String> cephKeys;
+    private final Function<String, Optional<byte[]>> cephSecrets;
     private final Executor threads;
     private final Consumer<DiskInput> sink;
 
-    /** @param cephKeys the key in a libvirt secret, or the empty text; may block */
-    DiskChecks(Disks disks, UnaryOperator<String> cephKeys, Executor threads, Consumer<DiskInput> sink) {
+    /** @param cephSecrets the value of a libvirt secret; may block */
+    DiskChecks(
+            Disks disks, Function<String, Optional<byte[]>> cephSecrets, Executor threads, Consumer<DiskInput> sink) {
         this.disks = disks;
-        this.cephKeys = cephKeys;
+        this.cephSecrets = cephSecrets;
         this.threads = threads;
         this.sink = sink;
     }
@@ -57,10 +58,9 @@ final class DiskChecks {
     }
 
     private void readRbd(Request request, DiskSource.Ceph ceph) {
-        String key = ceph.secret().isEmpty() ? "" : cephKeys.apply(ceph.secret());
         answer(
                 request,
-                disks.checkRbd(request.source().name(), ceph, key),
+                disks.checkRbd(request.source().name(), ceph, cephSecrets),
                 request.source().ids());
     }
 

@@ -84,7 +84,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
         core = new DiskCore(spec.settings());
         writes = new WriteWatch(spec.uri(), spec.nowNs());
         guests = new RunningDisks(spec, this, this::take, writes);
-        checks = new DiskChecks(spec.disks(), guests::cephKey, threads, this::take);
+        checks = new DiskChecks(spec.disks(), guests::cephSecret, threads, this::take);
     }
 
     /** Returns at once. */

@@ -1,7 +1,6 @@
 package io.quorumfence.agent.diskwatch;
 
 import io.quorumfence.agent.disk.Identities;
-import io.quorumfence.agent.disk.LibRbd;
 import io.quorumfence.agent.diskwatch.core.DiskInput;
 import io.quorumfence.agent.diskwatch.core.PendingWrites;
 import io.quorumfence.agent.diskwatch.core.RunningVm;
@@ -203,9 +202,9 @@ final class RunningDisks implements Runnable {
                 .orElse(false);
     }
 
-    /** The Ceph key in a secret; the empty text if there is none. Blocks. Any thread. */
-    String cephKey(String secret) {
-        return LibRbd.key(secret, once(client -> client.cephSecret(secret)));
+    /** Blocks. Any thread. */
+    Optional<byte[]> cephSecret(String secret) {
+        return once(client -> client.cephSecret(secret));
     }
 
     /** On a connection of its own, because it blocks while a qemu hangs. */

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.diskwatch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.disk.DiskAnswer;
@@ -33,6 +34,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DiskChecksTest {
     private static final DiskSource DRBD = new DiskSource(Kind.DRBD, "/dev/drbd1000", List.of(), true, null);
@@ -63,7 +66,7 @@ class DiskChecksTest {
         new DiskChecks(
                         new Disks(Map.of(
                                 "qf-lane", Path.of("target/native/qf-lane").toAbsolutePath())),
-                        secret -> "",
+                        secret -> Optional.empty(),
                         THREADS,
                         answers::add)
                 .read(List.of(
@@ -89,7 +92,8 @@ class DiskChecksTest {
         resources.probe(Set.of(part.need()), Set.of(), Map.of(), false, true);
         assertThat(resources.view(part).flaw()).isEmpty();
 
-        new DiskChecks(disks, secret -> "", Runnable::run, answers::add).read(List.of(file(1, disk, false)));
+        new DiskChecks(disks, secret -> Optional.empty(), Runnable::run, answers::add)
+                .read(List.of(file(1, disk, false)));
 
         Part.View lost =
                 Part.View.present(List.of()).flawed(Part.Flaw.UNUSABLE, "a read fails with Input/output error");
@@ -133,7 +137,7 @@ class DiskChecksTest {
     void aMissingProgramIsNoLoss() {
         new DiskChecks(
                         new Disks(Map.of("qf-lane", dir.resolve("none"), "drbdsetup", dir.resolve("none"))),
-                        secret -> "",
+                        secret -> Optional.empty(),
                         THREADS,
                         answers::add)
                 .read(List.of(file(1, dir, false), new Request(2, DRBD, false)));
@@ -151,12 +155,29 @@ class DiskChecksTest {
                 "uuid",
                 "");
 
-        new DiskChecks(new Disks(Map.of("qf-lane", worker)), secret -> "key-of-" + secret, THREADS, answers::add)
+        new DiskChecks(
+                        new Disks(Map.of("qf-lane", worker)),
+                        secret -> Optional.of(secret.getBytes(UTF_8)),
+                        THREADS,
+                        answers::add)
                 .read(List.of(new Request(1, new DiskSource(Kind.RBD, "vms/v1", List.of(), true, ceph), false)));
 
         assertThat(next()).isEqualTo(ReadResult.FAILED);
         assertThat(dir.resolve("lane.args")).hasContent("--look-rbd");
-        assertThat(dir.resolve("lane.in")).hasContent("vms/v1|||cloud|[2001:db8::1]:6789,mon2|key-of-uuid|20|");
+        assertThat(dir.resolve("lane.in")).hasContent("vms/v1|||cloud|[2001:db8::1]:6789,mon2|dXVpZA==|20|");
+    }
+
+    /** The first has no plain file, as a private secret since libvirt 12.1. */
+    @ParameterizedTest
+    @CsvSource({"7c0a2f4e-1b6d-4e59-9d3a-5f8e2c7b1a90, UNKNOWN", "by-usage, UNKNOWN", "'', FAILED"})
+    void logsInWithoutAKeyOnlyIfTheDiskNamesNoSecret(String secret, ReadResult result) throws IOException {
+        Path worker = script("lane", "cat >/dev/null; echo lost why");
+        DiskSource.Ceph ceph = new DiskSource.Ceph(List.of(), "", "cloud", secret, "");
+
+        new DiskChecks(new Disks(Map.of("qf-lane", worker)), hidden -> Optional.empty(), THREADS, answers::add)
+                .read(List.of(new Request(1, new DiskSource(Kind.RBD, "vms/v1", List.of(), true, ceph), false)));
+
+        assertThat(next()).isEqualTo(result);
     }
 
     @Test
@@ -164,7 +185,7 @@ class DiskChecksTest {
         Path drbdsetup =
                 script("drbdsetup", "echo \"$*\" >>\"$0.calls\"; cat \"$0.out\"; printf 'resource cs-1 {\\n}\\n'");
         Disks disks = new Disks(Map.of("drbdsetup", drbdsetup));
-        DiskChecks checks = new DiskChecks(disks, secret -> "", Runnable::run, answers::add);
+        DiskChecks checks = new DiskChecks(disks, secret -> Optional.empty(), Runnable::run, answers::add);
         Path output = dir.resolve("drbdsetup.out");
 
         Files.writeString(

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.admin.doctor;
 
+import io.quorumfence.agent.disk.LibRbd;
 import io.quorumfence.agent.disk.RbdLock;
 import io.quorumfence.agent.disk.core.DiskSource;
 import io.quorumfence.agent.libvirt.DomainDefinition;
@@ -43,6 +44,12 @@ final class CephUserCheck {
             } else if (right == RbdLock.Right.DENIED) {
                 findings.add(Finding.warn(
                         CHECK, lock.denial() + ", so its VMs may be unable to write after a failover", lock.remedy()));
+            } else if (right == RbdLock.Right.NO_KEY) {
+                findings.add(Finding.warn(
+                        CHECK,
+                        "the agent can neither watch " + lock.image() + " nor break a dead client's lock on it: "
+                                + LibRbd.noKey(lock.login()),
+                        "define the secret anew with private='no'; see docs/reference/ceph.md#the-vms-ceph-key"));
             } else if (right == RbdLock.Right.UNKNOWN) {
                 findings.add(Finding.note(
                         CHECK,

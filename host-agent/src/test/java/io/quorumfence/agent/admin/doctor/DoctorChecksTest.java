@@ -135,7 +135,8 @@ class DoctorChecksTest {
         "libvirt, DENIED, true, WARN ceph-user, ceph auth caps client.libvirt",
         "zstack, DENIED, false, WARN ceph-user, set up cephBlocklist",
         "zstack, DENIED, true, '', the agent does that for it",
-        "zstack, UNKNOWN, false, '', set up cephBlocklist"
+        "zstack, UNKNOWN, false, '', set up cephBlocklist",
+        "zstack, NO_KEY, true, WARN ceph-user, since 12.1 it also encrypts"
     })
     void advisesNoChangeOfZStacksCephUser(
             String user, RbdLock.Right right, boolean isGuarded, String problems, String advice) {

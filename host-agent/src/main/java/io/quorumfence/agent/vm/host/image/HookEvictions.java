@@ -50,10 +50,14 @@ public final class HookEvictions implements HookDisks {
             DeadLockHolders holders = DeadLockHolders.within(limitNs);
             locks.forEach(lock -> holders.begin(looked -> {
                 try {
-                    lock.evictHolderAt(addresses, Libvirt.once(uri, lock::key), holders.notAfterNs(), looked);
+                    Libvirt.once(uri, lock::key)
+                            .ifPresentOrElse(
+                                    key -> lock.evictHolderAt(addresses, key, holders.notAfterNs(), looked),
+                                    lock::logNoKey);
                 } catch (IOException e) {
                     LOG.warn("The agent cannot look at the lock of image {}: {}", lock.image(), e.getMessage());
                 }
+                looked.run();
             }));
             holders.awaitLooks();
         }
