@@ -109,17 +109,20 @@ public final class DomainHandle {
     /**
      * Migrates it to the libvirt of this URI, without a time limit.
      *
-     * @param parameters by libvirt's names
+     * @param parameters by libvirt's names; each is a text or an {@link Integer}
      * @throws InterruptedIOException if somebody has aborted the migration
      */
-    public DomainHandle migrate(String uri, Map<String, String> parameters, int flags) throws IOException {
+    public DomainHandle migrate(String uri, Map<String, Object> parameters, int flags) throws IOException {
         PointerByReference typed = new PointerByReference();
         IntByReference count = new IntByReference();
         IntByReference room = new IntByReference();
         try {
             if (parameters.entrySet().stream()
-                            .anyMatch(one ->
-                                    calls.virTypedParamsAddString(typed, count, room, one.getKey(), one.getValue()) < 0)
+                            .map(one -> one.getValue() instanceof Integer number
+                                    ? calls.virTypedParamsAddInt(typed, count, room, one.getKey(), number)
+                                    : calls.virTypedParamsAddString(
+                                            typed, count, room, one.getKey(), (String) one.getValue()))
+                            .anyMatch(code -> code < 0)
                     || calls.virDomainMigrateToURI3(domain, uri, typed.getValue(), count.getValue(), flags) < 0) {
                 throw calls.virGetLastErrorCode() == ABORTED
                         ? new InterruptedIOException(calls.virGetLastErrorMessage())

@@ -141,6 +141,10 @@ interface LibvirtCalls extends Library {
             IntByReference length,
             int flags);
 
+    /** Adds the number to an array that the caller frees by virTypedParamsFree. */
+    int virTypedParamsAddInt(
+            PointerByReference parameters, IntByReference count, IntByReference room, String name, int value);
+
     /** Copies the text into an array that the caller frees by virTypedParamsFree. */
     int virTypedParamsAddString(
             PointerByReference parameters, IntByReference count, IntByReference room, String name, String value);

@@ -211,10 +211,7 @@ public final class LibvirtSession implements Hypervisor.Session {
         long flags = flags(handover.order(), route)
                 | (isPersistent ? PERSIST_DESTINATION : 0)
                 | (isPersistent && !sharesTpm ? UNDEFINE_SOURCE : 0);
-        Map<String, String> parameters = new HashMap<>();
-        if ((flags & TUNNELLED) == 0) {
-            parameters.put("migrate_uri", "tcp://" + address);
-        }
+        Map<String, Object> parameters = connections(flags, address, live);
         String stored = DomainReader.storedXml(domain);
         String storedThere = ConsoleXml.moved(stored, consoles);
         if (!storedThere.equals(stored)) {
@@ -260,6 +257,29 @@ public final class LibvirtSession implements Hypervisor.Session {
                     case TUNNELLED -> TUNNELLED;
                     case PLAIN -> 0;
                 };
+    }
+
+    private static Map<String, Object> connections(long flags, String address, DomainDefinition live) {
+        Map<String, Object> parameters = new HashMap<>();
+        if ((flags & TUNNELLED) == 0) {
+            parameters.put("migrate_uri", "tcp://" + address);
+        }
+        if ((flags & PARALLEL) != 0) {
+            parameters.put("parallel.connections", parallelChannels(live));
+        }
+        return parameters;
+    }
+
+    /**
+     * Before 9.0, qemu can crash if one parallel channel fails while another still connects (its commit 93fa9dc2).
+     * libvirt tells only the installed version, and a guest may have begun before an upgrade. But no qemu is older
+     * than its guest's machine type.
+     */
+    static int parallelChannels(DomainDefinition live) {
+        String machine = Xml.first(live.xml(), "os", "type")
+                .map(type -> type.getAttribute("machine"))
+                .orElse("");
+        return machine.matches("(pc-q35|pc-i440fx|virt)-(9|[1-9]\\d)\\.\\d+") ? 2 : 1;
     }
 
     /** qemu would wake a sleeping guest in the switch-over, after which libvirt's job never ends. */
