@@ -195,5 +195,5 @@ ls "$out"/quorumfence-*
 needed=$(rpm --dbpath "$work/db" -qp --requires "$out"/quorumfence-agent-*.rpm | sed -n 's/^glibc >= //p')
 if dpkg --compare-versions "$needed" gt 2.28; then
   echo "WARNING: the agent's RPM needs glibc $needed, so it does not install on EL8. For glibc 2.28," \
-    "install micromamba or set QF_SYSROOT; see docs/platforms.md#packages" >&2
+    "install micromamba or set QF_SYSROOT; see docs/reference/host-systems.md#packages" >&2
 fi

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Refuses a host whose kernel lacks a system call that has no safe fallback. The fence helper tries the calls. */
 final class KernelChecks {
-    private static final String NEWER = "boot Linux 5.10 or later (docs/platforms.md#older-kernels)";
+    private static final String NEWER = "boot Linux 5.10 or later (docs/reference/host-systems.md#older-kernels)";
 
     private KernelChecks() {}
 
@@ -25,7 +25,7 @@ final class KernelChecks {
             return List.of(Finding.fail(
                     "kernel",
                     "the fence helper does not run on " + kernel + ": " + probe.complaint(),
-                    "install a package that was built for this system (docs/platforms.md#packages)"));
+                    "install a package that was built for this system (docs/reference/host-systems.md#packages)"));
         }
         List<Finding> problems = probe.out()
                 .lines()

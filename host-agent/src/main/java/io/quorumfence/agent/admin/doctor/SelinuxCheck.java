@@ -25,7 +25,7 @@ import java.util.function.Function;
 final class SelinuxCheck {
     private static final String CHECK = "selinux";
     private static final String LOADER = "usr/libexec/quorumfence/qf-selinux";
-    private static final String MANUAL = "docs/platforms.md#selinux";
+    private static final String MANUAL = "docs/reference/host-systems.md#selinux";
     private static final Path LABELLED_RUN = Path.of("/run/quorumfence");
     private static final Duration CURRENT = Duration.ofDays(1);
     /** The size at which auditd rotates its log by default. */

@@ -92,7 +92,7 @@ class SelinuxCheckTest {
                         "at 2027-01-15T07:59:00Z SELinux denied the hook (virtqemud_t) 'write' on sock_file hook.sock"
                                 + " (var_run_t) (one of 301 denials). As a result, an enforcing hook can refuse every"
                                 + " start, failover and migration to this host; running VMs go on",
-                        LOAD + "; if the denial returns, see docs/platforms.md#selinux"));
+                        LOAD + "; if the denial returns, see docs/reference/host-systems.md#selinux"));
     }
 
     @Test
