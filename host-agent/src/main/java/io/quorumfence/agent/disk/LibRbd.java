@@ -81,15 +81,11 @@ public final class LibRbd {
     static DiskAnswer check(
             String image, DiskSource.Ceph ceph, Function<String, Optional<byte[]>> secrets, DiskPrograms programs) {
         Optional<String> key = key(ceph, secrets);
-        if (key.isEmpty()) {
-            programs.complain(noKey(ceph));
-            return DiskAnswer.UNKNOWN;
-        }
         StringBuilder line = new StringBuilder();
-        programs.worker("--look-rbd", input(image, ceph, key.get()), line::append);
+        programs.worker("--look-rbd", input(image, ceph, key.orElse("")), line::append);
         DiskAnswer state = DiskAnswer.parse(line.toString());
         if (state.equals(DiskAnswer.UNKNOWN) && !line.isEmpty()) {
-            programs.complain("librbd: " + line);
+            programs.complain("librbd: " + line + (key.isEmpty() ? "; " + noKey(ceph) : ""));
         }
         return state;
     }

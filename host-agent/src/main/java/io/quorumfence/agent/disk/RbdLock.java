@@ -32,7 +32,7 @@ public record RbdLock(String image, DiskSource.Ceph login) {
         DENIED,
         /** It may not, but this image has no such lock. */
         NOT_NEEDED,
-        /** The agent cannot log in to ask. */
+        /** libvirt hides the key, and the agent got no answer without it. */
         NO_KEY,
         UNKNOWN
     }
@@ -47,20 +47,20 @@ public record RbdLock(String image, DiskSource.Ceph login) {
                 .toList();
     }
 
-    /** Asks libvirt, and blocks. */
-    public Optional<String> key(LibvirtClient client) {
-        return LibRbd.key(login, client::cephSecret);
-    }
-
-    /** For a start that goes on without an eviction. */
-    public void logNoKey() {
-        LOG.warn("The agent cannot look at the lock of image {}: {}", image, LibRbd.noKey(login));
+    /** Asks libvirt, and blocks. With the empty text, librados takes the user's keyring, if this host has one. */
+    public String key(LibvirtClient client) {
+        return LibRbd.key(login, client::cephSecret).orElseGet(() -> {
+            LOG.warn("The agent needs a keyring to look at the lock of image {}: {}", image, LibRbd.noKey(login));
+            return "";
+        });
     }
 
     /** Takes the key from the libvirt at this URI, and changes nothing in Ceph. Blocks. */
     public Right test(String libvirtUri) {
         try {
-            return Libvirt.once(libvirtUri, this::key).map(this::testWith).orElse(Right.NO_KEY);
+            Optional<String> key = Libvirt.once(libvirtUri, client -> LibRbd.key(login, client::cephSecret));
+            Right right = testWith(key.orElse(""));
+            return right == Right.UNKNOWN && key.isEmpty() ? Right.NO_KEY : right;
         } catch (IOException e) {
             return Right.UNKNOWN;
         }

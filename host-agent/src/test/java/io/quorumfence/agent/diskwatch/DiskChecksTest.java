@@ -3,6 +3,10 @@ package io.quorumfence.agent.diskwatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Logger;
 import io.quorumfence.agent.disk.DiskAnswer;
 import io.quorumfence.agent.disk.Disks;
 import io.quorumfence.agent.disk.DrbdStatusTest;
@@ -169,15 +173,25 @@ class DiskChecksTest {
 
     /** The first has no plain file, as a private secret since libvirt 12.1. */
     @ParameterizedTest
-    @CsvSource({"7c0a2f4e-1b6d-4e59-9d3a-5f8e2c7b1a90, UNKNOWN", "by-usage, UNKNOWN", "'', FAILED"})
-    void logsInWithoutAKeyOnlyIfTheDiskNamesNoSecret(String secret, ReadResult result) throws IOException {
-        Path worker = script("lane", "cat >/dev/null; echo lost why");
+    @CsvSource({"7c0a2f4e-1b6d-4e59-9d3a-5f8e2c7b1a90, true", "by-usage, true", "'', false"})
+    void aRefusedLoginNamesAKeyThatLibvirtHides(String secret, boolean isHidden) throws IOException {
+        Path worker = script("lane", "cat >/dev/null; echo unknown Permission denied");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(Disks.class.getPackageName());
+        log.start();
+        logger.addAppender(log);
         DiskSource.Ceph ceph = new DiskSource.Ceph(List.of(), "", "cloud", secret, "");
 
         new DiskChecks(new Disks(Map.of("qf-lane", worker)), hidden -> Optional.empty(), THREADS, answers::add)
                 .read(List.of(new Request(1, new DiskSource(Kind.RBD, "vms/v1", List.of(), true, ceph), false)));
 
-        assertThat(next()).isEqualTo(result);
+        assertThat(next()).isEqualTo(ReadResult.UNKNOWN);
+        logger.detachAppender(log);
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains("Permission denied"))
+                .singleElement()
+                .matches(line -> line.contains("does not hand out the Ceph key") == isHidden);
     }
 
     @Test

@@ -28,11 +28,8 @@ public record DeadLockHolders(List<CompletableFuture<Boolean>> looks, long notAf
     public static DeadLockHolders evict(LibvirtClient connection, String xml, boolean ranHere) throws IOException {
         DeadLockHolders holders = within(ranHere ? LOOK_FIRST_NS : LOOK_NS);
         for (RbdLock lock : locksOf(xml)) {
-            lock.key(connection)
-                    .ifPresentOrElse(
-                            key -> holders.begin(
-                                    looked -> lock.evictDeadHolder(key, holders.notAfterNs, ranHere, looked)),
-                            lock::logNoKey);
+            String key = lock.key(connection);
+            holders.begin(looked -> lock.evictDeadHolder(key, holders.notAfterNs, ranHere, looked));
         }
         if (ranHere) {
             holders.awaitLooks();

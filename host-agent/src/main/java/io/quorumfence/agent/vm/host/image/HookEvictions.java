@@ -50,14 +50,10 @@ public final class HookEvictions implements HookDisks {
             DeadLockHolders holders = DeadLockHolders.within(limitNs);
             locks.forEach(lock -> holders.begin(looked -> {
                 try {
-                    Libvirt.once(uri, lock::key)
-                            .ifPresentOrElse(
-                                    key -> lock.evictHolderAt(addresses, key, holders.notAfterNs(), looked),
-                                    lock::logNoKey);
+                    lock.evictHolderAt(addresses, Libvirt.once(uri, lock::key), holders.notAfterNs(), looked);
                 } catch (IOException e) {
                     LOG.warn("The agent cannot look at the lock of image {}: {}", lock.image(), e.getMessage());
                 }
-                looked.run();
             }));
             holders.awaitLooks();
         }
