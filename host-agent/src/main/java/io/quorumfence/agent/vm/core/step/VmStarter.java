@@ -68,6 +68,8 @@ final class VmStarter {
     /** How long a permit that was granted and redeemed in one change waits for the coordinator's order to start. */
     private static final long UNORDERED_NS = TimeUnit.SECONDS.toNanos(8);
 
+    private static final Receipt BUSY = new Receipt(false, "other starts are under way");
+
     private static final Pattern IMAGE_LOCK = Pattern.compile("Failed to get (shared )?\"[^\"]+\" lock"
             + "|Failed to lock byte|Lockspace resource .* is locked|Failed to acquire lock");
 
@@ -130,42 +132,46 @@ final class VmStarter {
 
     /** A repeated order is accepted, but begins no second start. */
     Receipt order(Start order) {
-        Optional<String> withdrawn = whyWithdrawn(order);
-        if (withdrawn.isPresent()) {
-            return new Receipt(false, withdrawn.get());
-        }
-        Scan.Cell cell = agenda.cell();
-        long permit = order.permit();
-        if (isUsed(permit)) {
-            return new Receipt(permitsInUse.contains(permit), "the permit has been used");
-        }
-        Wanted wanted = wanted(order).orElse(null);
-        if (wanted == null) {
-            return new Receipt(false, "this host has no definition for that run of the VM");
-        }
-        Jobs jobs = core.jobs;
-        if (jobs.starting.size() >= JOBS_MAX || jobs.receiving.contains(order.vm()) || !jobs.starting.add(order.vm())) {
-            return new Receipt(false, "other starts are under way");
-        }
-        take(permit);
-        permitsInUse.add(permit);
-        new Job(order, wanted)
-                .connect(cell.record().flatMap(known -> known.permit(permit)).flatMap(Permit::claim));
-        return Receipt.ACCEPTED;
+        return answerWithoutStart(order).orElseGet(() -> begin(order));
     }
 
     /** The entry that the order would start now, if it were its turn. */
     Optional<VmEntry> startable(Start order) {
-        return isUsed(order.permit())
-                        || core.jobs.starting.contains(order.vm())
-                        || whyWithdrawn(order).isPresent()
-                ? Optional.empty()
-                : wanted(order).map(Wanted::entry);
+        return wanted(order).filter(any -> answerWithoutStart(order).isEmpty()).map(Wanted::entry);
     }
 
-    private boolean isUsed(long permit) {
+    /** Empty if the order begins a start when its turn comes. */
+    private Optional<Receipt> answerWithoutStart(Start order) {
+        Optional<String> withdrawn = whyWithdrawn(order);
+        if (withdrawn.isPresent()) {
+            return Optional.of(new Receipt(false, withdrawn.get()));
+        }
         Scan.Cell cell = agenda.cell();
-        return taken.contains(permit) || (!cell.unstarted().contains(permit) && cell.isRedeemedOrEnded(permit));
+        long permit = order.permit();
+        if (taken.contains(permit) || (!cell.unstarted().contains(permit) && cell.isRedeemedOrEnded(permit))) {
+            return Optional.of(new Receipt(permitsInUse.contains(permit), "the permit has been used"));
+        }
+        if (wanted(order).isEmpty()) {
+            return Optional.of(new Receipt(false, "this host has no definition for that run of the VM"));
+        }
+        return core.jobs.starting.contains(order.vm()) ? Optional.of(BUSY) : Optional.empty();
+    }
+
+    private Receipt begin(Start order) {
+        Jobs jobs = core.jobs;
+        if (jobs.starting.size() >= JOBS_MAX || jobs.receiving.contains(order.vm())) {
+            return BUSY;
+        }
+        long permit = order.permit();
+        jobs.starting.add(order.vm());
+        take(permit);
+        permitsInUse.add(permit);
+        new Job(order, wanted(order).orElseThrow())
+                .connect(agenda.cell()
+                        .record()
+                        .flatMap(known -> known.permit(permit))
+                        .flatMap(Permit::claim));
+        return Receipt.ACCEPTED;
     }
 
     /** Ends a permit whose start has not begun. It counts as taken first, so that a late order starts nothing. */
