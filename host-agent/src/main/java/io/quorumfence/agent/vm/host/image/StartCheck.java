@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,10 @@ public final class StartCheck {
     private static final long FIRST_STARTS_NS = TimeUnit.SECONDS.toNanos(2);
 
     private record Ahead(MountProbe.Found file, Mounts.Mount mount, long begunNs) {}
+
+    /** A VM's parts, with what is known of them before a look at their files. */
+    private record Subject(
+            Map<Part, View> views, Map<Part, String> paths, List<Machine.Leftover> leftovers, Set<String> known) {}
 
     private final HostResources resources;
     private final Map<String, Ahead> ahead = new ConcurrentHashMap<>();
@@ -87,25 +92,8 @@ public final class StartCheck {
             Set<String> known,
             Optional<FenceToken> proof)
             throws IOException {
-        Result found = check(hypervisor, parts, leftovers, known, proof);
-        boolean isSound = found.overlay.isEmpty()
-                && parts.stream()
-                        .filter(StartCheck::isNeededImage)
-                        .allMatch(part -> part.flawIn(Objects.requireNonNull(found.sights.get(part.need())))
-                                .isEmpty());
-        // Only a fresh look holds a VM: the file may be gone, or readable again.
-        return isSound || proof.isEmpty() ? found : check(hypervisor, parts, leftovers, known, Optional.empty());
-    }
-
-    private Result check(
-            Hypervisor hypervisor,
-            List<Part> parts,
-            List<Machine.Leftover> leftovers,
-            Set<String> known,
-            Optional<FenceToken> proof)
-            throws IOException {
         Map<String, Place> places = volumes(hypervisor, parts);
-        Map<String, View> views = new HashMap<>();
+        Map<Part, View> views = new LinkedHashMap<>();
         Map<Part, String> paths = new HashMap<>();
         for (Part part : parts) {
             Optional<Place> place = Optional.ofNullable(places.get(part.need()));
@@ -114,7 +102,7 @@ public final class StartCheck {
             // The VM starts without a medium whose storage hangs.
             boolean isSkipped = part.use() == Part.Use.OPTIONAL && probed.flaw().equals(Optional.of(Part.Flaw.HUNG));
             HostResources.path(part.need(), place).filter(path -> !isSkipped).ifPresent(path -> paths.put(part, path));
-            views.put(part.need(), part.need().startsWith(DiskXml.VOLUME) ? resources.named(part, place) : probed);
+            views.put(part, part.need().startsWith(DiskXml.VOLUME) ? resources.named(part, place) : probed);
         }
         long askedNs = System.nanoTime();
         long sinceNs = proof.map(token -> overlays.sinceProof(token, askedNs)).orElse(askedNs);
@@ -123,9 +111,31 @@ public final class StartCheck {
                         one.getKey().use().writesDisk() && !one.getValue().startsWith("/dev/"))) {
             overlays.prefetch(directories(paths, leftovers), sinceNs, resources.threads());
         }
-        Map<String, MountProbe.Found> files = proof.isPresent() && askedNs - sinceNs < FIRST_STARTS_NS
-                ? lookSince(paths.values(), sinceNs)
-                : look(paths.values().stream());
+        Map<String, MountProbe.Found> early = proof.isPresent() && askedNs - sinceNs < FIRST_STARTS_NS
+                ? earlyLooks(paths.values(), sinceNs)
+                : Map.of();
+        Subject vm = new Subject(views, paths, leftovers, known);
+        Result found = check(vm, early, sinceNs);
+        // Only a fresh look holds a VM: the file may be gone, or readable again.
+        boolean mayBeOutdated = found.overlay.isPresent()
+                ? !early.isEmpty() || sinceNs != askedNs
+                : !early.isEmpty() && parts.stream().anyMatch(part -> isFlawedImage(part, found));
+        return mayBeOutdated ? check(vm, Map.of(), askedNs) : found;
+    }
+
+    private static boolean isFlawedImage(Part part, Result found) {
+        return isNeededImage(part)
+                && part.flawIn(Objects.requireNonNull(found.sights.get(part.need())))
+                        .isPresent();
+    }
+
+    /** Looks at the files that have no early look. No listing from before that time counts. */
+    private Result check(Subject vm, Map<String, MountProbe.Found> early, long sinceNs) throws IOException {
+        Map<Part, String> paths = vm.paths;
+        Map<String, MountProbe.Found> files = look(paths.values().stream().filter(path -> !early.containsKey(path)));
+        files.putAll(early);
+        Map<String, View> views = new HashMap<>();
+        vm.views.forEach((part, view) -> views.put(part.need(), view));
         Map<String, FileLooks.Look> disks = new HashMap<>();
         paths.forEach((part, path) -> {
             MountProbe.Found file = files.get(path);
@@ -137,17 +147,20 @@ public final class StartCheck {
             }
         });
         checkImages(paths, files, views);
-        parts.forEach(part -> views.computeIfPresent(part.need(), (need, view) -> resources.beforeStart(part, view)));
+        vm.views
+                .keySet()
+                .forEach(
+                        part -> views.computeIfPresent(part.need(), (need, view) -> resources.beforeStart(part, view)));
         Set<String> accounted =
-                known.stream().flatMap(need -> resources.path(need).stream()).collect(Collectors.toSet());
+                vm.known.stream().flatMap(need -> resources.path(need).stream()).collect(Collectors.toSet());
         // Only now are the mounts known that the look has set off.
-        Set<Path> directories = directories(paths, leftovers);
-        Optional<Path> overlay = overlays.find(disks, directories, accounted, leftovers, sinceNs);
+        Set<Path> directories = directories(paths, vm.leftovers);
+        Optional<Path> overlay = overlays.find(disks, directories, accounted, vm.leftovers, sinceNs);
         return new Result(views, overlay.map(Path::toString));
     }
 
-    /** Takes the early look at each file that its directory has had since the proof. */
-    private Map<String, MountProbe.Found> lookSince(Collection<String> paths, long provenNs) throws IOException {
+    /** The early look at each file that its directory has had since the proof. */
+    private Map<String, MountProbe.Found> earlyLooks(Collection<String> paths, long provenNs) throws IOException {
         Map<String, MountProbe.Found> files = new HashMap<>();
         Mounts mounts = Mounts.read();
         for (String path : paths) {
@@ -159,7 +172,6 @@ public final class StartCheck {
                 files.put(path, early.file);
             }
         }
-        files.putAll(look(paths.stream().filter(path -> !files.containsKey(path))));
         return files;
     }
 

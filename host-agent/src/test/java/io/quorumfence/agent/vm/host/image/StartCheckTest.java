@@ -3,6 +3,7 @@ package io.quorumfence.agent.vm.host.image;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.disk.Disks;
 import io.quorumfence.agent.vm.host.ProcessHypervisor;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.recovery.Machine;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -149,6 +151,25 @@ class StartCheckTest {
         assertThat(flawOf(check, part, Optional.empty())).contains(Part.Flaw.MISSING);
         Thread.sleep(2_000);
         assertThat(flawOf(check, part, Optional.of(FIRST))).contains(Part.Flaw.MISSING);
+    }
+
+    @Test
+    void checksAFlawedDiskAgainOnlyAfterAnEarlyLook() throws IOException {
+        Path lane = Files.writeString(
+                directory.resolve("lane"), "#!/bin/sh\necho >>\"$0.runs\"; echo 0 lost Input/output error\n");
+        Files.setPosixFilePermissions(lane, PosixFilePermissions.fromString("rwx------"));
+        Disks disks = new Disks(Map.of("qf-lane", lane));
+        disks.await(List.of(disk.toString()), Runnable::run);
+        Path runs = Files.writeString(directory.resolve("lane.runs"), "");
+        StartCheck check = new StartCheck(new HostResources(Runnable::run, () -> {}, disks));
+        Part part = Part.of(Part.PATH + disk, Part.Use.DISK);
+
+        assertThat(flawOf(check, part, Optional.of(FIRST))).contains(Part.Flaw.UNUSABLE);
+        assertThat(Files.readAllLines(runs)).hasSize(1);
+
+        check.lookAhead(List.of(part));
+        assertThat(flawOf(check, part, Optional.of(SECOND))).contains(Part.Flaw.UNUSABLE);
+        assertThat(Files.readAllLines(runs)).hasSize(3);
     }
 
     private static Optional<Part.Flaw> flawOf(StartCheck check, Part part, Optional<FenceToken> proof)
