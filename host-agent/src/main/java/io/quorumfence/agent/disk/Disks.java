@@ -39,6 +39,7 @@ public final class Disks {
     }
 
     private final DiskPrograms programs;
+    private final Runnable changed;
     private final Map<String, Check> checks = new ConcurrentHashMap<>();
 
     /** With the installed programs. */
@@ -48,7 +49,13 @@ public final class Disks {
 
     /** @param programs the files that replace installed programs, by names such as {@code qf-lane} */
     public Disks(Map<String, Path> programs) {
+        this(programs, () -> {});
+    }
+
+    /** @param changed called when a check has found new facts, such as another size. It must not block */
+    public Disks(Map<String, Path> programs, Runnable changed) {
         this.programs = new DiskPrograms(programs);
+        this.changed = changed;
     }
 
     /** What the latest check found; empty before the first answer. Does not block. */
@@ -85,6 +92,12 @@ public final class Disks {
                     Check current = checks.merge(path, fresh, (old, next) -> old.answer.isDone() ? next : old);
                     answers.put(path, current.answer);
                     if (current.equals(fresh)) {
+                        var unused = fresh.answer.thenAccept(found -> {
+                            if (!found.facts()
+                                    .equals(fresh.before.map(DiskAnswer::facts).orElse(Map.of()))) {
+                                changed.run();
+                            }
+                        });
                         due.computeIfAbsent(disk.kind(), kind -> new ArrayList<>())
                                 .add(Map.entry(disk, fresh));
                     }

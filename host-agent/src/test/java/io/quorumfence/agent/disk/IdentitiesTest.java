@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.disk.core.ReadResult;
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +93,27 @@ public class IdentitiesTest {
         assertThat(devices.device("7:0").ids()).isEmpty();
         Files.createSymbolicLink(volume.resolve("slaves/sdc"), virtual);
         assertThat(devices.device("253:0").ids()).isEmpty();
+    }
+
+    @Test
+    void aCheckTellsOfANewSizeOnce() throws IOException {
+        Path size = device("1:3", "sdb", "size", "8").resolve("size"); // the number of /dev/null
+        Identities host = new Identities(mounts("/", "ext4 /dev/sdb rw"), root);
+        Path lane = Files.writeString(root.resolve("lane"), "#!/bin/sh\necho 0 read\n");
+        Files.setPosixFilePermissions(lane, PosixFilePermissions.fromString("rwx------"));
+        AtomicInteger changes = new AtomicInteger();
+        Disks disks = new Disks(Map.of("qf-lane", lane), changes::incrementAndGet);
+        Runnable check = () -> disks.check(host, List.of("/dev/null"), Runnable::run);
+
+        check.run();
+        check.run();
+        assertThat(changes).hasValue(1);
+
+        write(size, "16\n");
+        check.run();
+        check.run();
+        assertThat(changes).hasValue(2);
+        assertThat(disks.latest("/dev/null").orElseThrow().facts()).containsEntry(VolumeFact.SIZE, "8192");
     }
 
     private Path device(String number, String name, String file, String text) throws IOException {

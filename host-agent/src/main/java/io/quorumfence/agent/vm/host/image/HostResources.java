@@ -57,9 +57,9 @@ public final class HostResources {
     private volatile Map<String, Optional<Place>> places = Map.of();
     private volatile Identities identities = new Identities(new Mounts(List.of()));
 
-    /** @param changed called when something has been identified for the first time */
+    /** @param changed called when something has been identified for the first time, or a disk has new facts */
     public HostResources(Executor threads, Runnable changed) {
-        this(threads, changed, new Disks());
+        this(threads, changed, new Disks(Map.of(), changed));
     }
 
     public HostResources(Executor threads, Runnable changed, Disks disks) {
