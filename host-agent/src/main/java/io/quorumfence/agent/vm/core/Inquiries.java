@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Inquiries {
     private static final int OPEN_MAX = 1_000;
+    private static final long URGENT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final class Open {
         final VmId vm;
@@ -96,6 +98,11 @@ public final class Inquiries {
         one.repeatedNs = nowNs;
         one.receive = inquiry.receive();
         return Receipt.ACCEPTED;
+    }
+
+    /** Whether an inquiry that has just come still needs a scan for its answer. */
+    public boolean isAwaited(long nowNs) {
+        return open.values().stream().anyMatch(one -> !one.isScanned && nowNs - one.sinceNs < URGENT_NS);
     }
 
     /** The VMs of new inquiries. The adapter's next scan must not describe them from a cache. */

@@ -146,9 +146,9 @@ final class Scans {
         long begunNs = agenda.nowNs;
         Runnable next = () -> {
             scanning.due(agenda.nowNs);
-            // A burst of events must not keep libvirt busy with listings.
+            // A burst of events must not keep libvirt busy with listings. An operator's command need not wait for that.
             long restNs = Math.min(Agenda.SECOND, REST_NS + 4 * (agenda.nowNs - begunNs));
-            agenda.after(restNs, () -> awaitReason(scanned));
+            agenda.await(() -> isWanted && core.inquiries.isAwaited(agenda.nowNs), restNs, () -> awaitReason(scanned));
         };
         Consumer<Call.Failure> failed = why -> {
             next.run();

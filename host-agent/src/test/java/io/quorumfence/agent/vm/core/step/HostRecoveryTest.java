@@ -10,6 +10,7 @@ import io.quorumfence.agent.vm.host.port.Definition;
 import io.quorumfence.agent.vm.host.port.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.InventoryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmProfile;
@@ -92,6 +93,27 @@ class HostRecoveryTest {
 
         assertThat(issued(HostCommand.ReportBug.class)).hasSize(1);
         assertThat(issued(HostCommand.ListVms.class)).hasSize(1);
+    }
+
+    @Test
+    void onlyANewInquiryEndsTheRestAfterAScan() {
+        failScan();
+        step(new HostInput.VmsChanged());
+        assertThat(issued(HostCommand.ListVms.class)).isEmpty();
+
+        step(new HostInput.Called(InventoryCalls.INQUIRE.path(), new InventoryCalls.Inquiry("i", VM, null), any -> {}));
+        assertThat(issued(HostCommand.ListVms.class)).hasSize(1);
+
+        pass(1);
+        failScan();
+        step(new HostInput.VmsChanged());
+        assertThat(issued(HostCommand.ListVms.class)).isEmpty();
+    }
+
+    private void failScan() {
+        Call<?> scan = issued(HostCommand.ListVms.class).get(0);
+        open.remove(scan);
+        step(scan.failed(Call.Failure.of("libvirt is busy")));
     }
 
     @Test
