@@ -3,7 +3,6 @@ package io.quorumfence.coordinator.cli;
 import io.quorumfence.coordinator.protocol.Notifications.TestResult;
 import io.quorumfence.coordinator.protocol.Notifications.TestResults;
 import io.quorumfence.coordinator.protocol.json.ApiJson;
-import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +46,7 @@ final class AlertCommand {
         private List<TestResult> test(URI address) {
             var answer = qf.client()
                     .connection(address)
-                    .send("POST", inCell("/v1/notifications/test"), new JsonObject(), Duration.ofSeconds(90));
+                    .send("POST", inCell("/v1/notifications/test"), "{}", Duration.ofSeconds(90));
             List<TestResult> results = answer.ok().value(TestResults.class).results();
             if (results.isEmpty()) {
                 throw new CliFault(

@@ -13,12 +13,18 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +47,27 @@ final class Connection {
         this.base = base;
         token = credentials.token(base);
         tls = "https".equals(base.getScheme()) ? credentials.tls(base).getSocketFactory() : null;
+        if (tls != null) {
+            // Each call begins with the default, and the JDK's own would first read all the system's authorities.
+            HttpsURLConnection.setDefaultSSLSocketFactory(tls);
+        }
+    }
+
+    /** Has the JDK set TLS up, by making a first message that goes nowhere. That takes as long as the parsing. */
+    static void warmUp() {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[0], new TrustManager[0], null);
+            SSLEngine engine = context.createSSLEngine();
+            engine.setUseClientMode(true);
+            engine.wrap(
+                    ByteBuffer.allocate(0),
+                    ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
+            // The check of a host name asks it whether the authority is a public one, for which it parses them all.
+            Class.forName("sun.security.util.AnchorCertificates");
+        } catch (ClassNotFoundException | GeneralSecurityException | SSLException e) {
+            // Only time is lost: a command that needs TLS sets it up itself, and reports what fails.
+        }
     }
 
     private HttpURLConnection open(String method, String path, Duration limit) throws IOException {
@@ -69,7 +96,7 @@ final class Connection {
         }
     }
 
-    Answer send(String method, String path, @Nullable JsonObject body, Duration limit) {
+    Answer send(String method, String path, @Nullable String body, Duration limit) {
         String doubt = "";
         try {
             HttpURLConnection call = open(method, path, limit);
@@ -80,7 +107,7 @@ final class Connection {
             call.connect();
             doubt = method.equals("GET") ? "" : "; it may have made the change, so check before you repeat it";
             if (body != null) {
-                call.getOutputStream().write(body.encode().getBytes(StandardCharsets.UTF_8));
+                call.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
             }
             return answer(call);
         } catch (DecodeException e) {

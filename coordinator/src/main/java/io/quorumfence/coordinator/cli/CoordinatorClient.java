@@ -1,8 +1,9 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.protocol.json.ApiJson;
+import io.quorumfence.coordinator.protocol.json.ApiWriter;
 import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,18 +132,18 @@ final class CoordinatorClient {
     }
 
     Answer post(String path, Record body) {
-        return post(path, ApiJson.object(body), Duration.ZERO);
+        return change("POST", path, new JacksonCodec().toString(ApiWriter.body(body)), CHANGE_LIMIT);
     }
 
     Answer post(String path, JsonObject body, Duration wait) {
-        return change("POST", path, body, wait.plus(CHANGE_LIMIT));
+        return change("POST", path, body.encode(), wait.plus(CHANGE_LIMIT));
     }
 
     Answer delete(String path) {
         return change("DELETE", path, null, CHANGE_LIMIT);
     }
 
-    private Answer change(String method, String path, @Nullable JsonObject body, Duration limit) {
+    private Answer change(String method, String path, @Nullable String body, Duration limit) {
         if (addresses.size() > 1) {
             // Finds a coordinator that works. A frozen one would accept the change's connection and never answer.
             look("/health");

@@ -81,7 +81,7 @@ public final class Qf implements Runnable {
     }
 
     public static void main(String[] args) {
-        silenceLogs();
+        prepare();
         System.exit(execute(
                 Credentials.withHome(System.getenv()),
                 new PrintWriter(System.out, true, StandardCharsets.UTF_8),
@@ -89,7 +89,7 @@ public final class Qf implements Runnable {
                 args));
     }
 
-    /** Returns the exit code. A plain qf status has nothing to parse, and the parser would take half of its time. */
+    /** Returns the exit code. A plain qf status has nothing to parse, and the parser would add a sixth to its time. */
     static int execute(Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
         try {
             if (!List.of(args).equals(List.of("status"))) {
@@ -103,8 +103,16 @@ public final class Qf implements Runnable {
         }
     }
 
+    /** Once for the process. */
+    static void prepare() {
+        Thread warmUp = new Thread(Connection::warmUp, "warm-up");
+        warmUp.setDaemon(true);
+        warmUp.start();
+        silenceLogs();
+    }
+
     /** Comes before the first logger: what qf has to say is on its own lines. */
-    static void silenceLogs() {
+    private static void silenceLogs() {
         // Configuring Logback only to silence it would take a third of the run.
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         System.setProperty("slf4j.internal.verbosity", "WARN");

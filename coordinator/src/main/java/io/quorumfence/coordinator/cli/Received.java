@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.protocol.json.ApiReader;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
 import java.util.List;
 
 /** An answer of the coordinator: as a record for the command, and as it came for {@code -o json}. */
@@ -17,6 +18,7 @@ record Received<T extends Record>(T value, JsonObject json) {
     }
 
     void print(Qf qf, List<String> lines) {
-        Text.print(qf, json, lines);
+        // It holds only JSON's own values, so Jackson's binding need not be loaded.
+        Text.print(qf, () -> new JacksonCodec().toString(json, true), lines);
     }
 }

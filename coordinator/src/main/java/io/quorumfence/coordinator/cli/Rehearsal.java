@@ -40,22 +40,24 @@ public final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** @param args a PKCS #12 file with a key for 127.0.0.1, in a directory that it may write to */
+    /** @param args a PKCS #12 file in a directory that it may write to, with the key "authority" and one for
+     *     127.0.0.1 that it has signed */
     public static void main(String[] args) throws IOException, GeneralSecurityException {
-        Qf.silenceLogs();
+        Qf.prepare();
         System.exit(run(Path.of(args[0])));
     }
 
     /** Returns the highest exit code. */
     static int run(Path keyFile) throws IOException, GeneralSecurityException {
         KeyStore keys = KeyStore.getInstance(keyFile.toFile(), PASSWORD.toCharArray());
+        byte[] certificate = keys.getCertificate("authority").getEncoded();
+        keys.deleteEntry("authority");
         KeyManagerFactory identity = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         identity.init(keys, PASSWORD.toCharArray());
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(identity.getKeyManagers(), null, null);
         Path home = keyFile.toAbsolutePath().resolveSibling("home");
         Path saved = Files.createDirectories(home.resolve(".config/quorumfence"));
-        byte[] certificate = keys.getCertificate(keys.aliases().nextElement()).getEncoded();
         Files.writeString(
                 saved.resolve("ca.pem"),
                 "-----BEGIN CERTIFICATE-----\n" + Base64.getMimeEncoder().encodeToString(certificate)
@@ -64,9 +66,7 @@ public final class Rehearsal {
         try (ServerSocket server =
                 tls.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             Files.writeString(saved.resolve("coordinator"), "https://127.0.0.1:" + server.getLocalPort());
-            Thread answers = new Thread(() -> serve(server), "rehearsal");
-            answers.setDaemon(true);
-            answers.start();
+            serve(server);
             Map<String, String> environment =
                     Credentials.withHome(Map.of("HOME", home.toString(), "QF_ETC", home.toString()));
             PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
@@ -79,19 +79,24 @@ public final class Rehearsal {
         }
     }
 
+    /** Each connection has a thread, because it stays open as a coordinator's does. */
     private static void serve(ServerSocket server) {
-        while (!server.isClosed()) {
+        Thread next = new Thread(() -> {
             try (Socket caller = server.accept()) {
-                answer(caller);
+                serve(server);
+                var in = new BufferedReader(new InputStreamReader(caller.getInputStream(), StandardCharsets.UTF_8));
+                for (String request = in.readLine(); request != null; request = in.readLine()) {
+                    answer(request, in, caller);
+                }
             } catch (IOException e) {
                 // The command reports it, or the rehearsal is over.
             }
-        }
+        });
+        next.setDaemon(true);
+        next.start();
     }
 
-    private static void answer(Socket caller) throws IOException {
-        BufferedReader in = new BufferedReader(new InputStreamReader(caller.getInputStream(), StandardCharsets.UTF_8));
-        String request = String.valueOf(in.readLine());
+    private static void answer(String request, BufferedReader in, Socket caller) throws IOException {
         long length = 0;
         for (String line = in.readLine(); line != null && !line.isEmpty(); line = in.readLine()) {
             if (line.toLowerCase(Locale.ROOT).startsWith("content-length:")) {
@@ -100,8 +105,8 @@ public final class Rehearsal {
         }
         var unused = in.skip(length);
         String body = request.contains("/v1/status") ? STATUS : OTHER;
-        String head = "HTTP/1.1 " + (request.startsWith("POST") ? 202 : 200) + " OK\r\nConnection: close\r\n"
-                + IntentState.HEADER + ": i\r\nContent-Length: " + body.length() + "\r\n\r\n";
+        String head = "HTTP/1.1 " + (request.startsWith("POST") ? 202 : 200) + " OK\r\n" + IntentState.HEADER
+                + ": i\r\nContent-Length: " + body.length() + "\r\n\r\n";
         caller.getOutputStream().write((head + body).getBytes(StandardCharsets.UTF_8));
     }
 }

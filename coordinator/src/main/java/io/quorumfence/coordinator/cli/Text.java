@@ -10,6 +10,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the commands' outputs and paths have in common. */
@@ -18,8 +19,12 @@ final class Text {
 
     /** Prints the lines, or the JSON if the user asked for that. */
     static void print(Qf qf, JsonObject json, List<String> lines) {
+        print(qf, json::encodePrettily, lines);
+    }
+
+    static void print(Qf qf, Supplier<String> json, List<String> lines) {
         if (qf.wantsJson()) {
-            qf.out().println(json.encodePrettily());
+            qf.out().println(json.get());
         } else {
             lines.forEach(line -> qf.out().println(printable(line)));
         }

@@ -15,12 +15,17 @@ class RehearsalTest {
     @Test
     void everyRehearsedCommandUnderstandsItsAnswer(@TempDir Path directory) throws Exception {
         Path keys = directory.resolve("keys");
-        List<String> keytool = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
-        keytool.addAll(List.of("-genkeypair", "-keyalg", "EC", "-dname", "CN=r", "-ext", "san=ip:127.0.0.1"));
-        keytool.addAll(List.of("-keystore", keys.toString(), "-storepass", Rehearsal.PASSWORD));
-        assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
+        makeKey(keys, "-alias authority -dname CN=a -ext bc:c");
+        makeKey(keys, "-alias coordinator -dname CN=c -ext san=ip:127.0.0.1 -signer authority");
 
         assertThat(Rehearsal.run(keys)).isZero();
+    }
+
+    private static void makeKey(Path keys, String options) throws Exception {
+        List<String> keytool = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
+        keytool.addAll(List.of(("-genkeypair -keyalg EC " + options).split(" ", -1)));
+        keytool.addAll(List.of("-keystore", keys.toString(), "-storepass", Rehearsal.PASSWORD));
+        assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.quorumfence.coordinator.protocol.json;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.MapperFeature;
@@ -35,7 +34,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,11 +87,7 @@ public final class ApiJson {
 
     /** The names of a record's JSON fields. */
     public static Set<String> fields(Class<? extends Record> type) {
-        return Stream.of(type.getRecordComponents())
-                .map(part -> Optional.ofNullable(part.getAccessor().getAnnotation(JsonProperty.class))
-                        .map(JsonProperty::value)
-                        .orElse(part.getName()))
-                .collect(Collectors.toUnmodifiableSet());
+        return Stream.of(type.getRecordComponents()).map(ApiWriter::name).collect(Collectors.toUnmodifiableSet());
     }
 
     public static String text(Object view) {

@@ -1,6 +1,5 @@
 package io.quorumfence.coordinator.protocol.json;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorumfence.coordinator.protocol.Outcome;
 import io.quorumfence.coordinator.protocol.Problem;
@@ -42,13 +41,10 @@ public final class ApiReader {
         Class<?>[] types = new Class<?>[parts.length];
         @Nullable Object[] values = new Object[parts.length];
         for (int i = 0; i < parts.length; i++) {
-            JsonProperty renamed = parts[i].getAccessor().getAnnotation(JsonProperty.class);
             types[i] = parts[i].getType();
             values[i] = parts[i].getAccessor().isAnnotationPresent(JsonUnwrapped.class)
                     ? record(json, types[i])
-                    : value(
-                            json.getValue(renamed == null ? parts[i].getName() : renamed.value()),
-                            parts[i].getGenericType());
+                    : value(json.getValue(ApiWriter.name(parts[i])), parts[i].getGenericType());
         }
         return type.getDeclaredConstructor(types).newInstance(values);
     }
