@@ -3,10 +3,11 @@ import re
 import statistics
 import time
 from collections import Counter, defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
-from cell import COORDINATORS, HOSTS, Cell, Figures, read, run
+from cell import COORDINATORS, HOSTS, Cell, Figures, read, run, until
 from guests import Guests
 
 PROGRAMS = {"qf-lane": "children", "qf-keeper": "children", "qf-stand-in": "children", "libvirtd": "libvirtd",
@@ -14,6 +15,7 @@ PROGRAMS = {"qf-lane": "children", "qf-keeper": "children", "qf-stand-in": "chil
 HOOK_STARTS = 5
 STATUS_RUNS = 11
 START_RUNS = 5
+SETTLE_SECONDS = 5
 
 
 def ticks(process: str | Path) -> tuple[int, int]:
@@ -135,16 +137,47 @@ def install_qf(cell: Cell) -> Path:
     return usr / "bin/qf"
 
 
+@contextmanager
+def over_https(cell: Cell, saved: Path) -> Iterator[None]:
+    """Meanwhile coord1 has a certificate like those of qf cell init. Its authority is among the user's saved files."""
+    new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "1"]
+    authority, certificate, key = (cell.lab / "coord1" / name for name in ("api-ca.key", "api.pem", "api.key"))
+    run(*new, "-subj", "/CN=authority", "-keyout", authority, "-out", saved / "ca.pem")
+    run(*new, "-subj", "/CN=coordinator", "-keyout", key, "-out", certificate, "-CA", saved / "ca.pem",
+        "-CAkey", authority, "-addext", "basicConstraints=CA:FALSE", "-addext", "subjectAltName=IP:127.0.0.1")
+    config = cell.lab / "coord1/coordinator.yaml"
+    plain = read(config)
+
+    def restart(text: str) -> None:
+        cell.end_jvm("coord1")
+        config.write_text(text)
+        cell.start_coordinator("coord1")
+
+    access = plain if "access: {" in plain else plain + "access: {}\n"  # The lab of release 0.6 has none.
+    try:
+        restart(access.replace("access: {", f"access: {{tls: {{certificate: {certificate}, key: {key}}}, "))
+        yield
+    finally:
+        restart(plain)
+        cell.await_hosts()
+
+
 def cli(cell: Cell, vm: str) -> Figures:
     """The first run of each command does not count. virsh starts the same VM on h1, through the same hook."""
-    token = cell.lab / "operate.token"
-    qf = ["env", f"QF_COORDINATOR=http://127.0.0.1:{read(cell.lab / 'coord1/relay.port').strip()}",
+    home, token = cell.lab / "operator", cell.lab / "operate.token"
+    saved = home / ".config/quorumfence"
+    saved.mkdir(parents=True)
+    qf = ["nsenter", "-t", cell.init("coord1"), "-n", "env", f"HOME={home}",
           *([f"QF_TOKEN_FILE={token}"] if token.exists() else []), install_qf(cell)]
 
-    def took(*words: object) -> int:
+    def took(scheme: str, *words: object) -> int:
         began = time.monotonic()
-        run("sh", "-c", '"$@" || [ $? = 1 ]', "-", *qf, *words)  # 1: the cell is degraded
+        run("env", f"QF_COORDINATOR={scheme}://127.0.0.1:8080",
+            "sh", "-c", '"$@" || [ $? = 1 ]', "-", *qf, *words)  # 1: the cell is degraded
         return round(1000 * (time.monotonic() - began))
+
+    def repeated(scheme: str, *words: str) -> list[int]:
+        return [took(scheme, *words) for _ in range(STATUS_RUNS + 1)][1:]
 
     def stopped(start: Callable[[], int]) -> int:
         time.sleep(1.5)
@@ -156,8 +189,13 @@ def cli(cell: Cell, vm: str) -> Figures:
         timed = f"began=$(date +%s%3N); virsh -q start {vm} >&2; echo $(($(date +%s%3N) - began))"
         return int(cell.inside("h1", timed))
 
-    status = [took("status") for _ in range(STATUS_RUNS + 1)][1:]
-    pairs = [(stopped(lambda: took("vm", "start", vm, "h1")), stopped(by_virsh)) for _ in range(START_RUNS + 1)][1:]
+    runs = {"status": repeated("http", "status")}
+    with over_https(cell, saved):
+        until("coord1 answers over HTTPS", lambda: took("https", "status"), 60, 1)
+        time.sleep(SETTLE_SECONDS)
+        runs |= {"statusHttps": repeated("https", "status"), "statusJson": repeated("https", "-o", "json", "status")}
+        pairs = [(stopped(lambda: took("https", "vm", "start", vm, "h1")), stopped(by_virsh))
+                 for _ in range(START_RUNS + 1)][1:]
     ours, virsh = zip(*pairs)
-    return {"statusMs": statistics.median(status), "startMs": statistics.median(ours) - statistics.median(virsh),
-            "status": status, "start": ours, "virsh": virsh}
+    return {**{f"{name}Ms": statistics.median(times) for name, times in runs.items()},
+            "startMs": statistics.median(ours) - statistics.median(virsh), **runs, "start": ours, "virsh": virsh}

@@ -14,7 +14,7 @@ def table(results: list[Figures], vms: int) -> str:
         found = latest.get((side, part))
         return sum(found["cpuPercent"].get(kind, 0) for kind in kinds) if found else None
 
-    def beside_baseline(what: str, part: str, name: str, target: float) -> str:
+    def beside_baseline(what: str, part: str, name: str, target: float | None) -> str:
         return row(what, figure(part, name), figure(part, name, "baseline"), "baseline", target)
 
     ours = ("agent", "children", "coordinator", "libvirtd")
@@ -32,7 +32,9 @@ def table(results: list[Figures], vms: int) -> str:
         bounded("idle libvirt calls a second", figure("idle", "callsPerSecond"), 20),
         beside_baseline("agent, resident MiB", "idle", "agentMiB", 0.8),
         beside_baseline("coordinator, resident MiB", "idle", "coordinatorMiB", 0.8),
-        beside_baseline("`qf status`, ms", "cli", "statusMs", 0.5),
+        beside_baseline("`qf status` over HTTP, ms", "cli", "statusMs", 0.5),
+        beside_baseline("`qf status` over HTTPS, ms", "cli", "statusHttpsMs", 0.5),
+        beside_baseline("`qf -o json status` over HTTPS, ms", "cli", "statusJsonMs", None),
         beside_baseline("`qf vm start` beyond `virsh start`, ms", "cli", "startMs", 0.5),
         row("from the proof until all run, s", plain, figure("virsh", "seconds"), "`virsh`", 1.5),
         row("the same with the leader killed", figure("leader", "seconds"), plain, "without", None),
