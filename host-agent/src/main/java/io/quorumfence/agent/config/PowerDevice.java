@@ -38,6 +38,11 @@ public record PowerDevice(
         return ip == null ? this : List.of(ip, parameters.getOrDefault("ipport", ""));
     }
 
+    /** Equal for the devices whose failed logins count against one account. */
+    public Object account() {
+        return List.of(address(), parameters.getOrDefault("username", parameters.getOrDefault("login", "")));
+    }
+
     public boolean hasSecret() {
         return secretFile.isPresent() || !secretCommand.isEmpty();
     }

@@ -49,6 +49,9 @@ final class PowerTrustMutants {
                 Mutant.of("cleared-device-not-asked", "29")
                         .core("FenceDevices.java", "tryUnjudged(entry, out);", "")
                         .shownBy("false-off-cleared"),
+                Mutant.of("returned-device-not-asked", "I7")
+                        .core("FenceDevices.java", "if (hasRejoinedSinceFailedCheck(entry))", "if (false)")
+                        .shownBy("bmc-returns"),
                 Mutant.of("claim-and-proof-apart", "I7")
                         .core("Declaration.java", "takeOverFrom == null ? ladder", "false ? ladder")
                         .shownBy("loss-one-change"),

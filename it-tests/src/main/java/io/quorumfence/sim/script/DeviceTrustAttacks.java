@@ -47,6 +47,11 @@ final class DeviceTrustAttacks {
                         "late datagrams echo the clock of an earlier boot",
                         3,
                         DeviceTrustAttacks::oldEcho),
+                attack(
+                        "bmc-returns",
+                        "a BMC returns with its host, and is not checked",
+                        3,
+                        DeviceTrustAttacks::returns),
                 attack("bmc-forgotten", "one host returns from a blackout", 3, cell -> blackout(cell, 0, 1)),
                 attack("bmc-forgotten-restart", "two feeds fail, the agent restarts", 3, DeviceTrustAttacks::feeds),
                 attack("bmc-last-host", "the first of two hosts to go off returns", 2, cell -> {
@@ -135,6 +140,20 @@ final class DeviceTrustAttacks {
         lie(cell, 7_800 - backAfterMs);
         cell.stage.isolate(1, -1);
         cell.mustKeepVms(20_000, 1);
+    }
+
+    /** After so many errors the periodic checks leave the BMC alone. Its next off must count at once all the same. */
+    private static void returns(InstalledCell cell) {
+        cell.stage.cell.power.silent.add(cell.h(1).id);
+        cell.stage.powerOff(1);
+        cell.run(60_000);
+        cell.stage.cell.power.isChecked = false;
+        cell.stage.cell.power.silent.clear();
+        cell.h(1).powerOn();
+        cell.run(30_000);
+        cell.stage.must(cell.stage.leaseLives(1), "SCRIPT", "h1 has not rejoined");
+        cell.stage.powerOff(1);
+        cell.stage.must(cell.stage.await(5_000, () -> cell.stage.isGone(1)), "I7", "the BMC's off is doubted");
     }
 
     /** The periodic check cannot help, so the agents have to ask the device by themselves. */

@@ -12,15 +12,22 @@ import java.util.concurrent.ConcurrentHashMap;
  * devices can be relied on, and {@link PowerCheck} to warn of a slow device. Any thread.
  */
 final class DeviceHistory {
+    final LoginPauses logins;
+
     /** Only of devices whose last status was answered. */
     private final Map<PowerDevice, Duration> statusTimes = new ConcurrentHashMap<>();
 
     private final Set<PowerDevice> failedOff = ConcurrentHashMap.newKeySet();
     private final Set<PowerDevice> sentOff = ConcurrentHashMap.newKeySet();
 
+    DeviceHistory(PowerSpec spec) {
+        logins = new LoginPauses(spec);
+    }
+
     void statusEnded(PowerDevice device, DeviceAnswer answer, Duration took) {
         if (answer.kind() == DeviceAnswer.Kind.ZERO || answer.kind() == DeviceAnswer.Kind.TWO) {
             statusTimes.put(device, took);
+            logins.answered(device);
         } else {
             statusTimes.remove(device);
         }

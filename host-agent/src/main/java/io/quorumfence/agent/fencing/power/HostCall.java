@@ -26,9 +26,9 @@ final class HostCall {
     private static final long LOOK_MS = 20;
 
     /** How it ended, and a line for people. */
-    record Result(PowerAnswer answer, String words, boolean everyDeviceAnswered, boolean hasError) {
+    record Result(PowerAnswer answer, String words, boolean everyDeviceAnswered) {
         Result(PowerAnswer answer, String words) {
-            this(answer, words, false, false);
+            this(answer, words, false);
         }
     }
 
@@ -47,6 +47,7 @@ final class HostCall {
     private final NanoClock clock;
     private final List<DeviceCall> calls = new ArrayList<>();
     private boolean stopped;
+    private volatile boolean isRoutine;
     private volatile boolean cancelled;
 
     HostCall(
@@ -108,9 +109,15 @@ final class HostCall {
             return DeviceAnswer.notBegun("it does not switch power");
         }
         long beganNs = clock.nowNs();
+        if (isRoutine && history.logins.holdsBack(device, beganNs)) {
+            return DeviceAnswer.notBegun("its last logins failed or got no answer, so the next one waits");
+        }
         DeviceAnswer answer = call.run(action, notAfterNs, deadlineNs);
         if (cancelled) {
             return new DeviceAnswer(DeviceAnswer.Kind.OTHER, "cancelled");
+        }
+        if (isRoutine && answer.isError()) {
+            history.logins.failed(device, clock.nowNs());
         }
         switch (action) {
             case STATUS -> history.statusEnded(device, answer, Duration.ofNanos(clock.nowNs() - beganNs));
@@ -182,6 +189,12 @@ final class HostCall {
         return begun ? PowerAnswer.UNKNOWN : PowerAnswer.NOT_STARTED;
     }
 
+    /** A status that leaves out the devices which {@link LoginPauses} holds back. */
+    Result routineStatus(long deadlineNs) throws InterruptedException {
+        isRoutine = true;
+        return status(deadlineNs);
+    }
+
     Result status(long deadlineNs) throws InterruptedException {
         List<Asked> all = new ArrayList<>();
         for (int level = 0; level < levels.size(); level++) {
@@ -202,11 +215,7 @@ final class HostCall {
                 on ? PowerAnswer.ON : isLevel(all, DeviceAnswer.Kind.TWO) ? PowerAnswer.OFF : PowerAnswer.UNKNOWN;
         boolean answered =
                 all.stream().allMatch(one -> one.is(DeviceAnswer.Kind.ZERO) || one.is(DeviceAnswer.Kind.TWO));
-        boolean hasError = false;
-        for (Asked one : all) {
-            hasError |= answerOf(one).isError();
-        }
-        return new Result(answer, words(PowerAction.STATUS, all), answered, hasError);
+        return new Result(answer, words(PowerAction.STATUS, all), answered);
     }
 
     /** Whether all devices of one level have given this answer. */

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -27,7 +26,6 @@ final class PowerCheck {
     private final NanoClock clock;
     private final HostId host;
     private final HostCall call;
-    private boolean hasError;
 
     PowerCheck(
             PowerSpec spec,
@@ -53,30 +51,21 @@ final class PowerCheck {
         return call.isCancelled();
     }
 
-    /** Whether a fence agent has ended with an error, as it does after a failed login. */
-    boolean hasError() {
-        return hasError;
-    }
-
     PowerChecked whole() {
-        for (List<PowerDevice> level : spec.levels().getOrDefault(host, List.of())) {
-            for (PowerDevice device : level) {
-                Optional<String> wrong = wrong(device);
-                if (wrong.isPresent()) {
-                    return new PowerChecked(host, false, PowerAnswer.UNKNOWN, wrong.get());
-                }
+        for (PowerDevice device : spec.devicesOf(host)) {
+            Optional<String> wrong = wrong(device);
+            if (wrong.isPresent()) {
+                return new PowerChecked(host, false, PowerAnswer.UNKNOWN, wrong.get());
             }
         }
-        return withSpeed(status());
+        return withSpeed(status(true));
     }
 
     /** A device that answers a status in time may still be too slow for an off, which takes more requests. */
     private PowerChecked withSpeed(PowerChecked status) {
         boolean ok = status.ok();
         StringBuilder detail = new StringBuilder(status.detail());
-        for (PowerDevice device : spec.levels().getOrDefault(status.host(), List.of()).stream()
-                .flatMap(List::stream)
-                .toList()) {
+        for (PowerDevice device : spec.devicesOf(host)) {
             Optional<Duration> needed = history.offTime(device);
             if (needed.isEmpty()) {
                 detail.append(advice(device));
@@ -119,10 +108,10 @@ final class PowerCheck {
                 : "";
     }
 
-    PowerChecked status() {
+    PowerChecked status(boolean isRoutine) {
         try {
-            HostCall.Result result = call.status(clock.nowNs() + spec.timeout().toNanos());
-            hasError = result.hasError();
+            long deadlineNs = clock.nowNs() + spec.timeout().toNanos();
+            HostCall.Result result = isRoutine ? call.routineStatus(deadlineNs) : call.status(deadlineNs);
             // A second level that is silent will be missed when the first one is.
             boolean ok = result.everyDeviceAnswered() && result.answer() != PowerAnswer.UNKNOWN;
             return new PowerChecked(host, ok, result.answer(), result.words());

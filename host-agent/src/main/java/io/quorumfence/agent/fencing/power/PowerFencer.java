@@ -3,6 +3,7 @@ package io.quorumfence.agent.fencing.power;
 import io.quorumfence.agent.host.Periodic;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.host.clock.NanoClock;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PowerAction;
@@ -17,6 +18,8 @@ import io.quorumfence.model.observation.EffectObservation.PowerLooked;
 import io.quorumfence.model.observation.Observation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -49,15 +52,13 @@ public final class PowerFencer implements AutoCloseable {
     private static final int LOOKS_MAX = 4;
     private static final long FREE_AGAIN_MS = 200;
     private static final Duration SOON = Duration.ofMinutes(1);
-
-    private static final Duration PAUSE_MAX = Duration.ofMinutes(15);
     private static final long TURN_AGAIN_MS = 1_000;
 
     private final PowerSpec spec;
     private final DeviceTurns turns;
     private final Periodic checks;
     private final FenceMetadata metadata;
-    private final DeviceHistory history = new DeviceHistory();
+    private final DeviceHistory history;
     private final NanoClock clock;
     private final Consumer<Observation> sink;
     private final ExecutorService hosts = Threads.refusing("power-host", HOSTS_MAX);
@@ -74,8 +75,6 @@ public final class PowerFencer implements AutoCloseable {
     private final Set<FenceToken> ended = new HashSet<>();
     private final Map<HostId, Look> looks = new ConcurrentHashMap<>();
 
-    /** By host: how long its next check waits, because the last ones may have been failed logins. */
-    private final Map<HostId, Duration> pauses = new ConcurrentHashMap<>();
     /** The core has asked about a silent host since the last round of checks. */
     private final AtomicBoolean disturbed = new AtomicBoolean();
 
@@ -86,6 +85,7 @@ public final class PowerFencer implements AutoCloseable {
         this.spec = spec;
         metadata = new FenceMetadata(spec);
         turns = new DeviceTurns(spec);
+        history = new DeviceHistory(spec);
         checks = Periodic.every("power-checks", Collections.min(List.of(spec.every(), SOON)), this::lookWhereDue);
         this.clock = clock;
         this.sink = sink;
@@ -99,7 +99,7 @@ public final class PowerFencer implements AutoCloseable {
     /**
      * BMCs log each login, so a site may have them asked rarely. A failed check is still repeated within a minute. So
      * are all checks after a host fell silent: if it is off, an entry that wrongly names its device now reports a
-     * running host as off. Failed logins can lock the account, so the pause doubles after each error.
+     * running host as off.
      */
     List<HostId> lookWhereDue() {
         boolean all = disturbed.getAndSet(false);
@@ -107,13 +107,7 @@ public final class PowerFencer implements AutoCloseable {
         List<HostId> chosen = spec.levels().keySet().stream()
                 .filter(host -> {
                     Look last = looks.get(host);
-                    if (last == null) {
-                        return true;
-                    }
-                    long pauseNs = pauses.getOrDefault(host, Duration.ZERO)
-                            .minus(SOON.dividedBy(2))
-                            .toNanos();
-                    return (all || !last.seen().ok() || last.atNs() <= dueNs) && clock.nowNs() - last.atNs() >= pauseNs;
+                    return last == null || all || !last.seen().ok() || last.atNs() <= dueNs;
                 })
                 .toList();
         chosen.forEach(this::look);
@@ -127,6 +121,9 @@ public final class PowerFencer implements AutoCloseable {
     }
 
     private void checkInTurn(HostId host) {
+        if (spec.answeredOf(host).toFile().delete()) {
+            spec.devicesOf(host).forEach(history.logins::answered);
+        }
         PowerCheck check = check(host);
         if (!turns.begin(host, check, clock.nowNs())) {
             later(() -> checkInTurn(host));
@@ -145,11 +142,6 @@ public final class PowerFencer implements AutoCloseable {
         if (check.isCancelled()) {
             later(() -> look(host)); // The core must not hear of it, because it would doubt the device's next off.
             return;
-        }
-        if (check.hasError()) {
-            pauses.merge(host, SOON, (last, first) -> Collections.min(List.of(last.multipliedBy(2), PAUSE_MAX)));
-        } else {
-            pauses.remove(host);
         }
         looks.put(host, new Look(seen, clock.nowNs()));
         sink.accept(seen);
@@ -181,7 +173,7 @@ public final class PowerFencer implements AutoCloseable {
             silent.execute(() -> {
                 long untilNs = clock.nowNs() + spec.timeout().toNanos();
                 turns.reserve(command.host(), untilNs);
-                PowerChecked seen = check(command.host()).status();
+                PowerChecked seen = check(command.host()).status(false);
                 if (seen.answer() == PowerAnswer.ON) {
                     turns.release(command.host(), untilNs); // No second status follows.
                 }
@@ -329,13 +321,27 @@ public final class PowerFencer implements AutoCloseable {
         devices.shutdown();
     }
 
-    /** For one look by hand. */
+    /** For one look by hand. If it succeeds, the agent's next check of these devices does not wait. */
     public static PowerChecked lookOnce(PowerSpec spec, HostId host, NanoClock clock) {
         ExecutorService threads = Threads.refusing("fence-device", DEVICES_MAX);
         try {
-            return new PowerCheck(spec, new FenceMetadata(spec), new DeviceHistory(), clock, threads, host).whole();
+            PowerChecked seen = new PowerCheck(
+                            spec, new FenceMetadata(spec), new DeviceHistory(spec), clock, threads, host)
+                    .whole();
+            if (seen.ok()) {
+                tellAgent(spec.answeredOf(host));
+            }
+            return seen;
         } finally {
             threads.shutdown();
+        }
+    }
+
+    private static void tellAgent(Path answered) {
+        try {
+            Files.writeString(answered, "");
+        } catch (IOException e) {
+            LOG.warn("the agent does not learn of this check: cannot write {}", Causes.ofFile(answered, e));
         }
     }
 }

@@ -32,6 +32,17 @@ public record PowerSpec(
         levels = Map.copyOf(levels);
     }
 
+    List<PowerDevice> devicesOf(HostId host) {
+        return levels.getOrDefault(host, List.of()).stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Left by a check by hand that all the host's devices have answered, until the agent has seen it. */
+    Path answeredOf(HostId host) {
+        return run.resolve("answered-" + host);
+    }
+
     /** Held by everything that could switch the host off. */
     Path lockOf(HostId host) {
         return run.resolve("power-" + host + ".lock");

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -395,25 +396,92 @@ class PowerFencerTest {
                 Optional.empty());
     }
 
+    /** One round of checks, and then a minute passes. Tells which hosts passed. */
+    private List<HostId> round(PowerFencer fencer) {
+        List<HostId> passed = new ArrayList<>();
+        for (int left = fencer.lookWhereDue().size(); left > 0; left--) {
+            PowerChecked checked = (PowerChecked) Await.<Observation>next(seen);
+            if (checked.ok()) {
+                passed.add(checked.host());
+            }
+        }
+        skip(Duration.ofMinutes(1));
+        return passed;
+    }
+
+    /** The minute of each login, while all checks fail. */
+    private List<Integer> failingLogins(PowerFencer fencer, int minutes) {
+        List<Integer> logins = new ArrayList<>();
+        for (int now = 0; now < minutes; now++) {
+            assertThat(round(fencer)).isEmpty();
+            while (logins.size() < directory.resolve("logins").toFile().length()) {
+                logins.add(now);
+            }
+        }
+        return logins;
+    }
+
+    private PowerSpec failingUntilRepaired() throws IOException {
+        String script = "cd " + directory + "; echo >>logins; [ -e repaired ]";
+        return checked(script, Duration.ofMinutes(1), Duration.ofMinutes(1));
+    }
+
     @Test
     void thePauseDoublesAfterEachFailedLoginUpToALimit() throws IOException {
-        Duration minute = Duration.ofMinutes(1);
-        Path repaired = directory.resolve("repaired");
-        PowerSpec spec = checked("[ -e " + repaired + " ]", minute, minute);
-        try (PowerFencer fencer = skipping(spec)) {
-            List<Integer> minutes = new ArrayList<>();
-            for (int now = 0; now <= 45; now++, skip(minute)) {
-                if (!fencer.lookWhereDue().isEmpty()) {
-                    assertThat(((PowerChecked) Await.<Observation>next(seen)).ok())
-                            .isEqualTo(now == 45);
-                    minutes.add(now);
-                }
-                if (now == 44) {
-                    Files.createFile(repaired);
-                }
-            }
-            assertThat(minutes).containsExactly(0, 1, 3, 7, 15, 30, 45);
+        try (PowerFencer fencer = skipping(failingUntilRepaired())) {
+            assertThat(failingLogins(fencer, 45)).containsExactly(0, 1, 3, 7, 15, 30);
+            Files.createFile(directory.resolve("repaired"));
+            assertThat(round(fencer)).containsExactly(HOST);
         }
+    }
+
+    @Test
+    void aCheckByHandEndsThePauseOnlyIfItSucceeds() throws IOException {
+        PowerSpec spec = failingUntilRepaired();
+        try (PowerFencer fencer = skipping(spec)) {
+            failingLogins(fencer, 8);
+            assertThat(PowerFencer.lookOnce(spec, HOST, clock).ok()).isFalse();
+            Files.createFile(directory.resolve("repaired"));
+            assertThat(round(fencer)).isEmpty();
+            assertThat(PowerFencer.lookOnce(spec, HOST, clock).ok()).isTrue();
+            assertThat(round(fencer)).containsExactly(HOST);
+        }
+    }
+
+    @Test
+    void aQueryOfTheCoreDoesNotWaitAndItsAnswerEndsThePause() throws IOException {
+        try (PowerFencer fencer = skipping(failingUntilRepaired())) {
+            failingLogins(fencer, 8);
+            Files.createFile(directory.resolve("repaired"));
+            fencer.look(new LookAtPower(HOST, 1));
+            assertThat(((PowerLooked) Await.<Observation>next(seen)).answer()).isEqualTo(PowerAnswer.ON);
+            assertThat(round(fencer)).containsExactly(HOST);
+        }
+    }
+
+    @Test
+    void theOutletsOfOneAccountShareAPause() throws IOException {
+        try (PowerFencer fencer = skipping(outlets("echo >>logins; exit 1"))) {
+            assertThat(failingLogins(fencer, 7)).containsExactly(0, 0, 2, 6);
+        }
+    }
+
+    @Test
+    void wrongOutletsDoNotKeepAWorkingOneFromItsCheck() throws IOException {
+        List<PowerDevice> outlets = Stream.of("1", "2", "3")
+                .map(plug -> new PowerDevice(
+                        "fence_test", Map.of("ip", "127.0.0.1", "plug", plug), "password", Optional.empty(), List.of()))
+                .toList();
+        LoginPauses pauses = new LoginPauses(spec(List.of(outlets)));
+        long endNs = Duration.ofMinutes(2).toNanos();
+        pauses.failed(outlets.get(0), 0);
+        pauses.failed(outlets.get(0), 0);
+        assertThat(outlets).filteredOn(one -> pauses.holdsBack(one, 0)).containsExactly(outlets.get(0));
+        pauses.answered(outlets.get(2));
+        pauses.failed(outlets.get(0), 0);
+        pauses.failed(outlets.get(1), 0);
+        assertThat(outlets).allMatch(one -> pauses.holdsBack(one, 0));
+        assertThat(outlets).filteredOn(one -> !pauses.holdsBack(one, endNs)).containsExactly(outlets.get(2));
     }
 
     @Test

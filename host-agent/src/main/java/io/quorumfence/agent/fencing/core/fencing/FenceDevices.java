@@ -71,7 +71,7 @@ final class FenceDevices {
     private final Map<HostId, OffRow> rows = new HashMap<>();
     /** By host: its incarnation at the last periodic check. */
     private final Map<HostId, Optional<Incarnation>> checkedIncarnations = new HashMap<>();
-    /** By host: the incarnation for which its devices were asked so that they could earn trust. */
+    /** By host: the incarnation for which its devices were asked ahead of the periodic check. */
     private final Map<HostId, Incarnation> triedIncarnations = new HashMap<>();
     /** By host: what its devices lacked at the last check; empty when nothing. */
     private final Map<HostId, String> trouble = new TreeMap<>();
@@ -119,6 +119,9 @@ final class FenceDevices {
             if (entry == null || entry.gone()) {
                 continue;
             }
+            if (hasRejoinedSinceFailedCheck(entry)) {
+                tryOnce(entry, out);
+            }
             if (nowNs - peer.lastSignNs() < s.timing.suspectNs() / 2) {
                 tryUnjudged(entry, out);
             } else if (methods.power().after().isZero() && isNear(host, record)) {
@@ -135,10 +138,20 @@ final class FenceDevices {
     /** Periodic checks are far apart, so a device need not wait for the next one to earn trust. */
     private void tryUnjudged(HostEntry entry, Out out) {
         HostId host = entry.host();
-        if (!trust.isJudged(host)
-                && checkedIncarnations.containsKey(host)
-                && !entry.incarnation().equals(triedIncarnations.put(host, entry.incarnation()))) {
-            out.command(new LocalCommand.LookAtPower(host, s.nextId()));
+        if (!trust.isJudged(host) && checkedIncarnations.containsKey(host)) {
+            tryOnce(entry, out);
+        }
+    }
+
+    /** A BMC returns with its host's power. By then its checks may be far apart, and its next off would be doubted. */
+    private boolean hasRejoinedSinceFailedCheck(HostEntry entry) {
+        return !trouble.getOrDefault(entry.host(), "").isEmpty()
+                && !Optional.of(entry.incarnation()).equals(checkedIncarnations.get(entry.host()));
+    }
+
+    private void tryOnce(HostEntry entry, Out out) {
+        if (!entry.incarnation().equals(triedIncarnations.put(entry.host(), entry.incarnation()))) {
+            out.command(new LocalCommand.LookAtPower(entry.host(), s.nextId()));
         }
     }
 
