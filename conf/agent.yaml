@@ -37,7 +37,8 @@ deadlines:
   # Time to stop the VMs before the watchdog resets the host. At least 200ms for stop-vms and for graceful-reboot, whose
   # whole shutdown must fit; not used by reboot. Too low: the host is reset although its VMs were about to stop.
   # Too high: a failover takes longer. A large VM needs more; `qf doctor` says how much.
-  act: 3s
+  # Default: that of the profile; 1m with graceful-reboot.
+  # act: 3s
   # Timeout to request from the watchdog; at least beat, and whole seconds for a device. Too low: the watchdog resets a
   # host that is only busy. Too high: a failover takes longer, by up to three times the difference.
   watchdog: 5s
@@ -72,7 +73,8 @@ selfFence:
   # freeze-or-stop   the same, but a host that cannot freeze is no fault.
   #                  qf cell init gives it to a new cell with one network.
   # reboot           reset the host
-  # graceful-reboot  shut down in order; the watchdog resets the host if that takes longer than deadlines.act
+  # graceful-reboot  shut down in order; the watchdog resets the host if that takes longer than deadlines.act, by
+  #                  default a minute. Peers wait for that, so a failover takes that much longer.
   # restart-agent    restart the agent and libvirtd; the VMs keep running
   # log-only         raise an alert
   # none             do nothing

@@ -1284,6 +1284,9 @@ components:
         imageLockMs:
           type: integer
           description: from a power loss until NFSv4 frees the host's image locks; absent unless above expectedMs
+        guestShutdownMs:
+          type: integer
+          description: the part of expectedMs in which guests may shut down; absent unless a host has graceful-reboot
     Risks:
       type: object
       description: Running VMs that would not come back after the loss of their host. All zero where recovery is off

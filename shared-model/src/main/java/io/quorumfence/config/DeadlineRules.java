@@ -18,6 +18,9 @@ public final class DeadlineRules {
     public static final Duration COOLDOWN_MAX = Duration.ofHours(24);
     public static final int FAILURES_MAX = 600;
 
+    /** The default of {@code deadlines.act} under graceful-reboot, in every profile. */
+    public static final Duration GUESTS_SHUTDOWN = Duration.ofMinutes(1);
+
     /** A host may miss this many rounds before its lease is in danger. */
     private static final int ROUNDS_PER_LEASE = 4;
 

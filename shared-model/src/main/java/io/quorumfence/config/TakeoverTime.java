@@ -61,6 +61,12 @@ public final class TakeoverTime {
                 : ns(lowered(terms(config), config, timeoutNs, STEP_NS), config.rhoPpm());
     }
 
+    /** For how long peers leave a silent host with this configuration alone. */
+    public static long sparedNs(CellConfig config) {
+        Terms terms = terms(config);
+        return terms.selfNs() + terms.shutdownNs();
+    }
+
     private static Terms terms(CellConfig config) {
         Deadlines d = config.deadlines();
         long watchdogNs = d.watchdog().toNanos();

@@ -35,6 +35,11 @@ public record Terms(
         return armed && watchdog.isCounted() && watchdogNs > 0 && action.isEnforceable();
     }
 
+    /** For how long after its lease the host lets its guests shut down. Peers leave it alone meanwhile. */
+    public long shutdownNs() {
+        return action == SelfFenceAction.GRACEFUL_REBOOT ? actNs : 0;
+    }
+
     /** Whether a proof by time under these terms shows that the host has stopped, or only its VMs (rule 1). */
     public ProofLevel timeLevel() {
         return action.isReset() && !promisesIdleEnd() ? ProofLevel.HOST_GONE : ProofLevel.VMS_GONE;

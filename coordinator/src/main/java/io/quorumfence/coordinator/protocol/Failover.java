@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param limit why {@code survives} is not higher
  * @param suspendedForMs until the last host's hold ends; absent without a hold
  * @param imageLockMs from a power loss until NFS frees the host's image locks; absent unless that is after the permit
+ * @param guestShutdownMs the part of {@code expectedMs} in which guests may shut down; absent without graceful-reboot
  */
 public record Failover(
         int survives,
@@ -20,4 +21,5 @@ public record Failover(
         long storageRoundMs,
         String limit,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long suspendedForMs,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long imageLockMs) {}
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long imageLockMs,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long guestShutdownMs) {}

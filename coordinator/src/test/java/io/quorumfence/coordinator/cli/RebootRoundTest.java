@@ -63,7 +63,7 @@ class RebootRoundTest {
                 List.of(),
                 hosts,
                 List.of(),
-                new Failover(1, 1, null, 0, "", null, null),
+                new Failover(1, 1, null, 0, "", null, null, null),
                 new RiskSummary(0, 0, 0, List.of(), ""),
                 null,
                 "restart",

@@ -54,7 +54,7 @@ class StatusScreenTest {
         return new RecordMessage(1, null, null, HOSTS, List.of(), List.of(), joined, List.of(), List.of(), List.of());
     }
 
-    private static HostView seen(HostId host) {
+    private static HostView seen(HostId host, StatusMessage.Terms terms) {
         return new HostView(
                 host,
                 1,
@@ -65,8 +65,8 @@ class StatusScreenTest {
                 List.of(),
                 false,
                 null,
-                TERMS,
-                new StatusMessage.TimeMethod(true, "", 28_000L),
+                terms,
+                new StatusMessage.TimeMethod(true, "", 25_000L + terms.actMs()),
                 true,
                 new VmList(vms(host), true),
                 3_000L,
@@ -78,12 +78,14 @@ class StatusScreenTest {
     }
 
     private static List<String> status(String storageState) {
-        return status(storageState, null);
+        return status(storageState, null, TERMS);
     }
 
-    private static List<String> status(String storageState, @Nullable Long imageLockMs) {
+    private static List<String> status(String storageState, @Nullable Long imageLockMs, StatusMessage.Terms ofOne) {
         RecordMessage record = record();
-        List<HostView> views = HOSTS.stream().map(StatusScreenTest::seen).toList();
+        List<HostView> views = HOSTS.stream()
+                .map(host -> seen(host, host.equals(HOSTS.get(5)) ? ofOne : TERMS))
+                .toList();
         Map<HostId, AgentTrack> agents = new LinkedHashMap<>();
         for (HostId host : HOSTS) {
             AgentStatus status = new AgentStatus(
@@ -93,7 +95,7 @@ class StatusScreenTest {
                     BOOT,
                     AgentPhase.JOINED,
                     new StatusMessage.Lease(true, 9_000, 100L, 100L, null, null, null, null, null, null),
-                    TERMS,
+                    host.equals(HOSTS.get(5)) ? ofOne : TERMS,
                     new StatusMessage.Keeper(true, true, null, 9_000L, false),
                     Stream.of("s1", "s2", "s3")
                             .map(id -> new StatusMessage.Storage(
@@ -129,10 +131,18 @@ class StatusScreenTest {
     }
 
     @Test
+    void theFailoverTimeSaysWhatAGracefulRebootAdds() {
+        var graceful = new StatusMessage.Terms("graceful-reboot", 10_000, 60_000, 5_000, "device", true, 3_000);
+        assertThat(String.join(" ", status("ok", null, graceful)).replaceAll(" +", " "))
+                .contains("takes about 85 s. That includes 60 s in which graceful-reboot lets the guests shut down.");
+        assertThat(String.join(" ", status("ok"))).doesNotContain("graceful-reboot");
+    }
+
+    @Test
     void theFailoverTimeIncludesAnImageLockThatOutlastsTheProof() {
-        assertThat(String.join(" ", status("ok", 90_000L)))
+        assertThat(String.join(" ", status("ok", 90_000L, TERMS)))
                 .contains("about 90 s for VMs whose image locks NFS must free, and otherwise 28 s.");
-        assertThat(String.join(" ", status("ok", 15_000L))).contains("A failover takes about 28 s.");
+        assertThat(String.join(" ", status("ok", 15_000L, TERMS))).contains("A failover takes about 28 s.");
     }
 
     @Test

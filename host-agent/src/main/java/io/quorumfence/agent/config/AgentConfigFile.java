@@ -204,7 +204,9 @@ public final class AgentConfigFile {
                         top.list("members", AgentConfigFile::member),
                         top.texts("planes", PlaneId::new),
                         top.list("storages", s -> storage(s, fence.deeds().lostAfter())),
-                        top.in("deadlines", s -> fence.withFailures(s, deadlines(s, profile.deadlines(), flight))),
+                        top.in(
+                                "deadlines",
+                                s -> fence.withFailures(s, deadlines(s, profile.deadlines(), fence, flight))),
                         top.number("rho", DeadlineRules.RHO_PUBLISHED_PPM, 0, DeadlineRules.RHO_MAX_PPM),
                         flight,
                         fence.action(),
@@ -234,14 +236,14 @@ public final class AgentConfigFile {
         return run;
     }
 
-    private static Deadlines deadlines(YamlSection s, Deadlines preset, Duration flight) {
+    private static Deadlines deadlines(YamlSection s, Deadlines preset, SelfFenceSection fence, Duration flight) {
         // A longer flight time must not use up the time for the reset itself.
         Duration withReset = Collections.min(List.of(flight.plusSeconds(2), preset.watchdog()));
         return new Deadlines(
                 s.duration("beat", preset.beat()),
                 s.duration("suspect", preset.suspect()),
                 s.duration("self", preset.self()),
-                s.duration("act", preset.act()),
+                fence.act(s, preset.act()),
                 s.duration("watchdog", preset.watchdog()),
                 s.duration("margin", Collections.max(List.of(preset.margin(), withReset))));
     }

@@ -154,6 +154,20 @@ record SelfFenceSection(
         return new Reaction(on, shadow, cooldown, standIn, freezes, isFreezeOptional);
     }
 
+    /** The key {@code act} of the section {@code deadlines}. A profile's value is only enough for killing VMs. */
+    Duration act(YamlSection s, Duration ofProfile) {
+        Duration act = s.duration("act", ofProfile);
+        if (action != SelfFenceAction.GRACEFUL_REBOOT || s.has("act")) {
+            return act;
+        }
+        s.ledger()
+                .derived(
+                        s.at("act"),
+                        DurationText.of(DeadlineRules.GUESTS_SHUTDOWN),
+                        "default of action " + action.word());
+        return DeadlineRules.GUESTS_SHUTDOWN;
+    }
+
     /** The deadlines with a lease that is long enough for the failures that must come first. */
     Deadlines withFailures(YamlSection s, Deadlines given) {
         if (failures == 0) {

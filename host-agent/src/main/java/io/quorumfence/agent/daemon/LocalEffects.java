@@ -125,10 +125,10 @@ public final class LocalEffects {
                 offWindow(config.cell()));
     }
 
-    /** From the end of a silent host's lease until an off has to be over, if the peers' settings are this host's. */
+    /** From when an off of a silent host may begin until it has to be over, if the peers' settings are this host's. */
     private static Optional<Duration> offWindow(CellConfig cell) {
         Duration left = Duration.ofNanos(TakeoverTime.ns(cell))
-                .minus(cell.deadlines().self())
+                .minusNanos(TakeoverTime.sparedNs(cell))
                 .minus(cell.ladder().powerFlight());
         return cell.action().isEnforceable() && cell.watchdog().isCounted()
                 ? Optional.of(left.isNegative() ? Duration.ZERO : left)

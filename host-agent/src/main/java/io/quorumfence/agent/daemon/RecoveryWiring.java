@@ -90,6 +90,7 @@ final class RecoveryWiring {
                 view.unstartedPermits(),
                 view.vms().present(),
                 view.isAnyArmed(),
-                view.cellSwitch().order().disabled());
+                view.cellSwitch().order().disabled(),
+                view.isFencingItself());
     }
 }

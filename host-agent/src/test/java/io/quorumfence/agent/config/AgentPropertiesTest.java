@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,23 @@ class AgentPropertiesTest {
         assertThat(read.config().cell().deadlines().self()).isEqualTo(Duration.ofSeconds(16));
         assertThat(sourceOf(read, "selfFence.action")).isEqualTo("agent.properties:3 (kvm.heartbeat.fence.action)");
         assertThat(sourceOf(read, "deadlines.self")).isEqualTo("raised for selfFence.consecutiveFailures");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            selfFence: {action: graceful-reboot}                     |                 | 60 | default of action
+            selfFence: {action: graceful-reboot};profile: fast       |                 | 60 | default of action
+            profile: patient                                         | graceful-reboot | 60 | default of action
+            selfFence: {action: graceful-reboot};deadlines: {act: 3s} |                | 3  | agent.yaml
+            selfFence: {action: stop-vms}                            | graceful-reboot | 3  | profile normal
+            """)
+    void aGracefulRebootGivesGuestsAMinuteUnlessActIsSet(
+            String yaml, @Nullable String ofCloud, int seconds, String source) throws IOException {
+        AgentConfigFile.Explained read = read(
+                YAML + yaml.replace(';', '\n') + "\n", ofCloud == null ? "" : "kvm.heartbeat.fence.action=" + ofCloud);
+
+        assertThat(read.config().cell().deadlines().act()).isEqualTo(Duration.ofSeconds(seconds));
+        assertThat(sourceOf(read, "deadlines.act")).startsWith(source);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorumfence.lab.ground;
 
+import io.quorumfence.config.DeadlineRules;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.Profile;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -308,11 +310,20 @@ public record LabPlan(
         return switch (name) {
             case "suspect" -> millis(host, name, of.suspect());
             case "self" -> millis(host, name, of.self());
-            case "act" -> millis(host, name, of.act());
+            case "act" -> millis(host, name, isGraceful(host) ? DeadlineRules.GUESTS_SHUTDOWN : of.act());
             case "watchdog" -> millis(host, name, of.watchdog());
             case "margin" -> millis(host, name, of.margin());
             default -> throw new IllegalArgumentException(name);
         };
+    }
+
+    private boolean isGraceful(String host) {
+        return Stream.of(hostSettings.getOrDefault(host, Map.of()), settings)
+                .<Object>flatMap(one ->
+                        Stream.ofNullable(one.get("selfFence") instanceof Map<?, ?> fence ? fence.get("action") : null))
+                .findFirst()
+                .filter("graceful-reboot"::equals)
+                .isPresent();
     }
 
     private long millis(String host, String deadline, Duration otherwise) {

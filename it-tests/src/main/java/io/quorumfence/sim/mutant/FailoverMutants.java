@@ -23,6 +23,9 @@ final class FailoverMutants {
                 Mutant.of("fences-within-the-lease", "I5")
                         .core("SuspectLeases.java", "return silentNs >= selfNs +", "return silentNs >=")
                         .shownBy("short-outages"),
+                Mutant.of("fences-within-the-shutdown", "I5")
+                        .core("SuspectLeases.java", "Terms::shutdownNs", "terms -> 0")
+                        .shownBy("graceful-minute"),
                 Mutant.of("holds-within-the-lease", "I5")
                         .core("Declaration.java", "case MAILING -> ladder.mayFence(nowNs)", "case MAILING -> true")
                         .shownBy("short-outage-network-returns"),

@@ -138,7 +138,7 @@ final class PowerMutants {
 
     private static Mutant offOfWhoIsPaused() {
         return Mutant.of("off-while-a-lease-may-live", "I5")
-                .core("Ladder.java", "boolean mayCut = isLeaseOver(nowNs) && ", "boolean mayCut = ")
+                .core("Ladder.java", "boolean mayCut = hasHadItsTime(nowNs) && ", "boolean mayCut = ")
                 .shownBy("POWERPAUSE");
     }
 

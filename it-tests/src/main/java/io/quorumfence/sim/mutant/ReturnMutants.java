@@ -47,6 +47,13 @@ final class ReturnMutants {
                         .shownBy("shutdown-host-after-host"),
                 of("power-down-restarts", PLANNER, "Shutdowns", "pass.poweredDown.add(id);", "")
                         .shownBy("shutdown-host-after-host"),
+                of(
+                                "shutdown-waits-without-a-lease",
+                                AGENT,
+                                "HostRecovery",
+                                "if (agenda.cell().fencesItself())",
+                                "if (false)")
+                        .shownBy("graceful-drain"),
                 of("shutdown-waits-for-nobody", AGENT, "HostShutdown", "nowNs > polledUntilNs", "false")
                         .shownBy("shutdown-without-coordinator"));
     }

@@ -69,6 +69,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 PowerLossAttacks.all(),
                 DisableAttacks.all(),
                 ReactionAttacks.all(),
+                GracefulAttacks.all(),
                 OperatorAttacks.all(),
                 ConfigAttacks.all(),
                 ClassAttacks.all(),

@@ -1,6 +1,8 @@
 package io.quorumfence.sim.script;
 
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.DeadlineRules;
+import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.HostId;
@@ -29,7 +31,9 @@ final class InstalledCell {
         SWITCH_ON,
         /** The devices' two statuses are 45 s apart. */
         LONG_GAP,
-        FREEZE
+        FREEZE,
+        /** The action graceful-reboot with its default time, SSH fencing, and shutdowns that only a script ends. */
+        GRACEFUL
     }
 
     final Stage stage;
@@ -37,6 +41,7 @@ final class InstalledCell {
 
     InstalledCell(int hosts, With... options) {
         this(configs(hosts, List.of(options)));
+        stage.cell.effects.deedsHang = List.of(options).contains(With.GRACEFUL);
     }
 
     InstalledCell(List<CellConfig> configs) {
@@ -47,11 +52,20 @@ final class InstalledCell {
     }
 
     private static List<CellConfig> configs(int hosts, List<With> with) {
-        return DefaultCell.configs(hosts, Profile.NORMAL, SelfFenceAction.STOP_VMS, false).stream()
+        boolean isGraceful = with.contains(With.GRACEFUL);
+        return DefaultCell.configs(hosts, Profile.NORMAL, SelfFenceAction.STOP_VMS, isGraceful).stream()
+                .map(one -> isGraceful ? graceful(one) : one)
                 .map(one -> with.contains(With.FREEZE) ? ConfigChange.freezing(one) : one)
                 .map(one -> with.contains(With.BMC) ? one.climbing(bmcs(one.hosts(), with)) : one)
                 .map(one -> one.hooked(DefaultCell.ENFORCE))
                 .toList();
+    }
+
+    static CellConfig graceful(CellConfig plain) {
+        Deadlines d = plain.deadlines();
+        Duration act = DeadlineRules.GUESTS_SHUTDOWN;
+        Deadlines longer = new Deadlines(d.beat(), d.suspect(), d.self(), act, d.watchdog(), d.margin());
+        return plain.under(longer, SelfFenceAction.GRACEFUL_REBOOT, plain.watchdog());
     }
 
     static Attack attack(String name, String what, int hosts, Consumer<InstalledCell> script, With... options) {

@@ -153,6 +153,7 @@ final class SimRecoveryProcess {
                 view.unstartedPermits(),
                 view.vms().present(),
                 view.isAnyArmed(),
-                view.cellSwitch().order().disabled());
+                view.cellSwitch().order().disabled(),
+                view.isFencingItself());
     }
 }

@@ -1,7 +1,9 @@
 package io.quorumfence.coordinator.cell.core;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.wire.api.RecordMessage;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -100,6 +102,15 @@ public record FailoverStatus(
                 .flatMap(status -> Stream.ofNullable(status.own().imageLockMs()))
                 .max(Long::compare)
                 .filter(ms -> expectedMs != null && ms > expectedMs);
+    }
+
+    /** The longest time that a host gives its guests to shut down, which {@code expectedMs} includes. */
+    public static Optional<Long> guestShutdownMs(CellView view) {
+        return view.hosts().stream()
+                .flatMap(host -> view.recent(host).map(AgentStatus::terms).stream())
+                .filter(terms -> terms.action().equals(SelfFenceAction.GRACEFUL_REBOOT.word()))
+                .map(StatusMessage.Terms::actMs)
+                .max(Long::compare);
     }
 
     /** Observers report it for an armed host. For an unarmed one the margin is not published; half a lease is usual. */

@@ -330,6 +330,7 @@ public final class CellConditions {
                 status.storageRoundMs(),
                 status.limit(),
                 view.hold().remainingMs().orElse(null),
-                status.imageLockMs(view).orElse(null));
+                status.imageLockMs(view).orElse(null),
+                FailoverStatus.guestShutdownMs(view).orElse(null));
     }
 }

@@ -165,6 +165,7 @@ final class Headlines {
             return "The cell would not recover from another host failure by itself: " + status.limit() + ".";
         }
         Long expectedMs = status.expectedMs();
+        Long shutdownMs = status.guestShutdownMs();
         return Phrases.joined(
                 "The cell survives " + Phrases.count(survives, "more host failure")
                         + (survives == 1
@@ -175,7 +176,11 @@ final class Headlines {
                         ? ""
                         : "That assumes that every host reaches the network disks of "
                                 + Phrases.count(onNetworkDisks, "VM") + ", which is not checked.",
-                expectedMs == null ? "" : duration(expectedMs, status.imageLockMs()));
+                expectedMs == null ? "" : duration(expectedMs, status.imageLockMs()),
+                shutdownMs == null
+                        ? ""
+                        : "That includes " + Phrases.roughly(shutdownMs)
+                                + " in which graceful-reboot lets the guests shut down.");
     }
 
     private static String duration(long permitMs, @Nullable Long imageLockMs) {

@@ -62,7 +62,7 @@ class ApiReaderTest {
         HostDetail detail = new HostDetail(
                 host,
                 "c",
-                new Failover(1, 1, null, 0, "", null, null),
+                new Failover(1, 1, null, 0, "", null, null, null),
                 null,
                 null,
                 null,

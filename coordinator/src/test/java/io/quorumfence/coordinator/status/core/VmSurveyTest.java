@@ -44,7 +44,7 @@ class VmSurveyTest {
         CellState cell = bench.state.cell(GateBench.CELL).orElseThrow();
         VmSurvey survey = new VmSurvey();
         survey.next(CellView.of(cell, Policies.judgingAtOnce(), bench.nowNs), Optional.of(planner));
-        assertThat(Headlines.outlook(new Failover(2, 1, null, 0, "", null, null), survey.onNetworkDisks()))
+        assertThat(Headlines.outlook(new Failover(2, 1, null, 0, "", null, null, null), survey.onNetworkDisks()))
                 .endsWith("reaches the network disks of 1 VM, which is not checked.");
     }
 }

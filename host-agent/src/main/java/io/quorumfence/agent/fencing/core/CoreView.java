@@ -53,6 +53,11 @@ public record CoreView(
         SwitchReport cellSwitch,
         List<StandingAlert> standing) {
 
+    /** Whether the lease has expired for good, and the peers count on the end of this host's VMs. */
+    public boolean isFencingItself() {
+        return !own.isJoined() && lease.isEndPromised();
+    }
+
     /**
      * @param incarnation the present one, joined or not; empty before one has begun
      * @param isBetweenIncarnations whether the host has rebooted or verified its VMs gone, and has not joined since

@@ -90,7 +90,7 @@ public final class CoreHost {
                 permits,
                 8);
         return new Scan.Cell(
-                Optional.of(record), suspects, hookEnforces, unstarted, Optional.empty(), false, isDisabled);
+                Optional.of(record), suspects, hookEnforces, unstarted, Optional.empty(), false, isDisabled, false);
     }
 
     public List<HostAction> scan() {

@@ -73,7 +73,7 @@ class QemusTest {
     void aQemuThatAnOperatorKillsAfterAStopIsNoUnattendedCrash() {
         CoreHost host = CoreHost.runningTheVm();
         Scan.Cell empty =
-                new Scan.Cell(Optional.empty(), Set.of(), true, Set.of(), Optional.of(Set.of()), false, false);
+                new Scan.Cell(Optional.empty(), Set.of(), true, Set.of(), Optional.of(Set.of()), false, false, false);
         nowNs = host.nowNs + CoreHost.MINUTE_NS;
         assertThat(host.core.unattendedEnds(empty, nowNs)).hasSize(1);
         host.operations.stop(new StopCalls.Stop(CoreHost.VM, host.entry().at(), 0, true, null));

@@ -295,7 +295,12 @@ final class Declaration {
         if (!ladder.mayFence(nowNs)) {
             work.detail = work.powerOnly
                     ? "waiting for its fence device to report off again"
-                    : "waiting for its lease to expire";
+                    : s.detector
+                                    .terms(work.suspect, work.incarnation)
+                                    .filter(shown -> shown.terms().shutdownNs() > 0)
+                                    .isPresent()
+                            ? "waiting for its lease to expire, and then for its guests to shut down"
+                            : "waiting for its lease to expire";
         }
     }
 

@@ -95,7 +95,7 @@ final class Ladder {
             return;
         }
         if (power.isConfigured() && (!isProof(confirmed) || power.isCalling())) {
-            boolean mayCut = isLeaseOver(nowNs) && known.storm.mayHurt(work, nowNs) && !abstains();
+            boolean mayCut = hasHadItsTime(nowNs) && known.storm.mayHurt(work, nowNs) && !abstains();
             boolean yields = !power.reachesDevice() && blocklist.isImminent(nowNs);
             accept(power.progress(mayCut && !yields, rivalsOfPower(), nowNs, out), nowNs, out);
         }
@@ -184,15 +184,15 @@ final class Ladder {
     }
 
     /**
-     * Whether the claimer may stop the suspect's renewals and fence it. While the lease may run, only an operator
-     * or the setting for early fencing allows that.
+     * Whether the claimer may stop the suspect's renewals and fence it. While the lease may run, or its guests may
+     * be shutting down, only an operator or the setting for early fencing allows that.
      */
     boolean mayFence(long nowNs) {
         if (work.powerOnly || abstains()) {
             return false;
         }
         boolean isEarly = !s.config.ladder().waitsForLease() && !known.leases.isLong(work.suspect, work.incarnation);
-        return (isEarly && known.storm.mayHurt(work, nowNs)) || isConfirmedDead() || isLeaseOver(nowNs);
+        return (isEarly && known.storm.mayHurt(work, nowNs)) || isConfirmedDead() || hasHadItsTime(nowNs);
     }
 
     private boolean abstains() {
@@ -203,8 +203,8 @@ final class Ladder {
         return operator.isConfirmed();
     }
 
-    private boolean isLeaseOver(long nowNs) {
-        return known.leases.isOver(
+    private boolean hasHadItsTime(long nowNs) {
+        return known.leases.isShutdownOver(
                 work.suspect, work.incarnation, promises.byPeer().values(), nowNs);
     }
 

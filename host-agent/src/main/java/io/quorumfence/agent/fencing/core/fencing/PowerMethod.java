@@ -149,7 +149,7 @@ final class PowerMethod {
     /**
      * Switches off a suspect that may still have power.
      *
-     * @param mayCut whether its lease is over and the storm guard allows it
+     * @param mayCut whether its lease and its time for a shutdown are over, and the storm guard allows it
      */
     Finding progress(boolean mayCut, Rivals rivals, long nowNs, Out out) {
         boolean inTime = s.config.ladder().of(work.suspect).power().holdsAt(nowNs - work.climbedNs) && isDue(mayCut);

@@ -76,6 +76,7 @@ public record Scan(
      * @param present the VMs on this host, also while the hypervisor does not answer; empty if they are not known
      * @param anyArmed a host that is not proven gone needs its lease to avoid a reset by its watchdog
      * @param disabled an operator has disabled Quorumfence
+     * @param fencesItself this host's lease has expired for good
      */
     public record Cell(
             Optional<CellRecord> record,
@@ -84,9 +85,10 @@ public record Scan(
             Set<Long> unstarted,
             Optional<Set<VmId>> present,
             boolean anyArmed,
-            boolean disabled) {
+            boolean disabled,
+            boolean fencesItself) {
         public Cell(Optional<CellRecord> record, Set<HostId> suspects, boolean hookEnforces) {
-            this(record, suspects, hookEnforces, Set.of(), Optional.empty(), false, false);
+            this(record, suspects, hookEnforces, Set.of(), Optional.empty(), false, false, false);
         }
 
         public boolean hasJoined(HostId host, UUID bootId) {

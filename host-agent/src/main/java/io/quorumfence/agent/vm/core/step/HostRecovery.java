@@ -187,6 +187,9 @@ public final class HostRecovery {
         } else if (input instanceof HostInput.ShutdownAsked asked) {
             agenda.info("this host is shutting down, and waits for recovery to migrate its VMs");
             core.shutdown.begin(asked.powersOff(), agenda.nowNs);
+            if (agenda.cell().fencesItself()) {
+                core.shutdown.proceed(); // No VM can leave, and the wait would use up the guests' time.
+            }
             agenda.await(() -> !core.shutdown.waits(agenda.nowNs), Agenda.YEARS, () -> {
                 core.shutdown.proceed();
                 agenda.reply(asked.caller(), HostCommand.Done.DONE);

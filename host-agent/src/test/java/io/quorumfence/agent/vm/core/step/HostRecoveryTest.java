@@ -32,7 +32,7 @@ class HostRecoveryTest {
     private static final VmId VM = new VmId(new UUID(0, 1));
     /** The fencing core's latest list lacks the VM. */
     private static final Scan.Cell CELL =
-            new Scan.Cell(Optional.empty(), Set.of(), true, Set.of(), Optional.of(Set.of()), false, false);
+            new Scan.Cell(Optional.empty(), Set.of(), true, Set.of(), Optional.of(Set.of()), false, false, false);
 
     private final RecoveryCore core = new RecoveryCore(H1, BOOT, List.of());
     private final HostRecovery recovery = new HostRecovery(core, "process");
