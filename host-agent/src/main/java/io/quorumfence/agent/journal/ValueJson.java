@@ -27,6 +27,7 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedConstructor;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
@@ -34,6 +35,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The model's values as JSON: a record as its fields, an id as text, a value of a sealed interface with the name of its
  * type in front. Nothing has to be registered for a new event. Fields that this version does not know are passed over;
- * a field that is missing is an error unless it is optional or a flag. Any thread.
+ * a field that is missing is an error unless it is optional, nullable or a flag. Any thread.
  */
 final class ValueJson {
     private static final JsonMapper MAPPER = JsonMapper.builder()
@@ -135,6 +137,19 @@ final class ValueJson {
         @Override
         public JsonCreator.@Nullable Mode findCreatorAnnotation(MapperConfig<?> config, Annotated of) {
             return of instanceof AnnotatedConstructor && isId(of.getRawType()) ? JsonCreator.Mode.DELEGATING : null;
+        }
+
+        @Override
+        public JsonSetter.Value findSetterInfo(Annotated of) {
+            boolean isNullable = of instanceof AnnotatedParameter parameter
+                    && parameter.getMember() instanceof Constructor<?> constructor
+                    && constructor.getDeclaringClass().isRecord()
+                    && constructor
+                            .getDeclaringClass()
+                            .getRecordComponents()[parameter.getIndex()]
+                            .getAnnotatedType()
+                            .isAnnotationPresent(Nullable.class);
+            return isNullable ? JsonSetter.Value.forValueNulls(Nulls.SET) : super.findSetterInfo(of);
         }
 
         /** An id is a record that only gives a value a type of its own. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.SelfFenceMemory;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.event.JournalEvent.ClaimDecided;
 import io.quorumfence.model.observation.Observation;
@@ -63,6 +64,16 @@ class RecordJsonTest {
         assertThatThrownBy(() -> ValueJson.read(data, JournalEvent.class, new RepeatsJson.Earlier()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("AlertRaised.text");
+    }
+
+    /** A host that has armed with a cooldown begins every later journal with this. */
+    @Test
+    void aNullableFieldMayBeNull() throws JacksonException {
+        JsonNode data = Line.Json.MAPPER.readTree("""
+                {"bootId":"%s","armed":true,"actedNs":0,"actions":0,"disarmed":false,"by":"","cellSwitch":null}
+                """.formatted(BOOT));
+        assertThat(ValueJson.read(data, SelfFenceMemory.class, new RepeatsJson.Earlier()))
+                .contains(SelfFenceMemory.blank(BOOT).withArmed(BOOT, true));
     }
 
     @Test
