@@ -103,7 +103,7 @@ final class RecoveryWiring {
                     view.unstartedPermits(),
                     present,
                     view.isAnyArmed(),
-                    view.cellSwitch().order().disabled());
+                    view.cellSwitch().order().disabled(), view.isFencingItself());
         }
     }
 }
