@@ -103,7 +103,8 @@ final class RecoveryWiring {
                     view.unstartedPermits(),
                     present,
                     view.isAnyArmed(),
-                    view.cellSwitch().order().disabled(), view.isFencingItself());
+                    view.cellSwitch().order().disabled(),
+                    view.isFencingItself());
         }
     }
 }

@@ -3,10 +3,9 @@ package io.quorumfence.agent.diskwatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorumfence.agent.disk.DiskAnswer;
 import io.quorumfence.agent.disk.Disks;
 import io.quorumfence.agent.disk.DrbdStatusTest;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class DiskChecksTest {
     private static final DiskSource DRBD = new DiskSource(Kind.DRBD, "/dev/drbd1000", List.of(), true, null);
