@@ -49,7 +49,7 @@ final class CephUserCheck {
                         CHECK,
                         "the agent can neither watch " + lock.image() + " nor break a dead client's lock on it: "
                                 + LibRbd.noKey(lock.login()),
-                        "define the secret anew with private='no'; see docs/reference/ceph.md#the-vms-ceph-key"));
+                        "define the secret again with private='no'; see docs/reference/ceph.md#the-vms-ceph-key"));
             } else if (right == RbdLock.Right.UNKNOWN) {
                 findings.add(Finding.note(
                         CHECK,
