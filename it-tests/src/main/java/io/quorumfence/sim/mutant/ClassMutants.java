@@ -42,6 +42,7 @@ final class ClassMutants {
                         .shownBy("CLASSAGAIN"),
                 Mutant.of("a-definition-overrules-an-operator", "0131")
                         .core("DeclaredClasses.java", "before.due() || changed ? change(", "nowNs > 0 ? change(")
+                        .core("DeclaredClasses.java", "now.equals(settled) || ", "")
                         .shownBy("CLASSDEFINED"),
                 Mutant.of("a-definition-takes-an-operators-entry", "0131")
                         .core(
