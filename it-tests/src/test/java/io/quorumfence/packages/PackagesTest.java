@@ -86,7 +86,7 @@ class PackagesTest {
 
     @Test
     void whatIsInstalledSaysWhatItIsAndReadsItsConfiguration() {
-        assertThat(host.check(INSTALL_COORDINATOR + "qf --help")).contains("Usage: qf", "start-request");
+        assertThat(host.check(INSTALL_COORDINATOR + "qf help --all")).contains("Usage: qf", "start-request");
         assertThat(host.check("cat /usr/share/doc/quorumfence-agent/third-party.txt"))
                 .contains("com.hazelcast:hazelcast:", "org.libvirt:libvirt:")
                 .doesNotContain("junit");
