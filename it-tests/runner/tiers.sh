@@ -19,13 +19,13 @@ read_test_options() {
   local named="" share
   while (($#)); do
     case $1 in
-      --quick | --extended | --all)
+      --extended | --all)
         [ "${named:=$1}" = "$1" ] || fail "$EX_USAGE" "test takes $named or $1, not both"
         tier=${1#--}
         ;;
       --shard=*) share=${1#*=} ;;
       --shard) share=${2:-} && shift $(($# > 1)) ;;
-      *) fail "$EX_USAGE" "test knows --quick, --extended, --all and --shard, not '$1'" ;;
+      *) fail "$EX_USAGE" "test knows --extended, --all and --shard, not '$1'" ;;
     esac
     shift
   done
@@ -51,7 +51,7 @@ run_test() {
   : >"$target/qf-lab.json"
   rm -rf "$root"/*/target/surefire-reports # a summary must not count yesterday's tests
   need "$build_packages"
-  [ "$tier" = quick ] || prepare_machine "$tier"
+  prepare_machine "$tier"
   phases+=("packages: $SECONDS s")
   "test_$tier"
 }
@@ -112,11 +112,6 @@ phase() {
 finish() {
   summarise "${phases[@]}"
   [[ ${phases[*]} != *FAILED* ]]
-}
-
-test_quick() {
-  phase "quick tests" maven "${maven_size[@]}" -Dquick -Dqf.test.tier=quick package || true
-  finish
 }
 
 test_ci() {

@@ -71,7 +71,7 @@ class LauncherTest {
         Run run = checkout.qf("test", "--fast");
 
         assertThat(run.exitCode()).isEqualTo(64);
-        assertThat(run.err()).containsExactly("qf: test knows --quick, --extended, --all and --shard, not '--fast'");
+        assertThat(run.err()).containsExactly("qf: test knows --extended, --all and --shard, not '--fast'");
     }
 
     @Test
@@ -321,13 +321,9 @@ class LauncherTest {
     }
 
     @Test
-    void testQuickNeedsNeitherTheLabNorItsPackages() {
-        checkout.installed("tini clang etcd-server");
-
-        assertThat(checkout.qf("test", "--quick", "--no-install").exitCode()).isZero();
-        assertThat(checkout.callsOf("mvn")).singleElement().asString().contains("[-Dqf.test.tier=quick]");
-        assertThat(checkout.callsOf("java")).isEmpty();
-        assertThat(checkout.qf("test", "--quick", "--all").exitCode()).isEqualTo(64);
+    void testTakesOneTier() {
+        assertThat(checkout.qf("test", "--extended", "--all").exitCode()).isEqualTo(64);
+        assertThat(checkout.callsOf("mvn")).isEmpty();
     }
 
     @Test
