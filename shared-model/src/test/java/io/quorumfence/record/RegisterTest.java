@@ -59,7 +59,7 @@ class RegisterTest extends RegisterFixture {
         assertThat(register.proposer.requests.isEmpty()).isTrue();
     }
 
-    /** What bench/README.md counts with: the same in every cell, however many blocks are read. */
+    /** The count is the same in every cell, however many blocks are read. */
     @Test
     void asksEachStorageForOneReadAndThreeRoundsInTheLargestCell() {
         List<HostId> hosts =
