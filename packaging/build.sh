@@ -52,7 +52,7 @@ begin() { # PACKAGE
   local documents=$root/usr/share/doc/$1
   mkdir -p "$root/DEBIAN" "$documents"
   # The manual, and the files that it links to at the paths that they have in the repository.
-  (cd "$home" && cp -r --parents {README,ARCHITECTURE,CONTRIBUTING,SECURITY,STYLE}.md docs bench/README.md \
+  (cd "$home" && cp -r --parents {README,ARCHITECTURE,CHANGELOG,CONTRIBUTING,SECURITY,STYLE}.md docs bench/README.md \
     conf/{agent,coordinator}.yaml conf/{grafana,prometheus} coordinator/src/main/resources/openapi.yaml "$documents")
   {
     printf 'Quorumfence\n\nCopyright (c) %s the authors of Quorumfence\nLicense: Apache-2.0\n' \
@@ -61,10 +61,9 @@ begin() { # PACKAGE
     printf ' The libraries below /usr/share/quorumfence have licences of their own, which third-party.txt lists.\n'
   } >"$documents/copyright"
   {
-    printf '%s (%s) unstable; urgency=medium\n\n  * See /usr/share/doc/%s/CHANGELOG.md.gz.\n\n' "$1" "$version" "$1"
+    printf '%s (%s) unstable; urgency=medium\n\n  * See /usr/share/doc/%s/CHANGELOG.md.\n\n' "$1" "$version" "$1"
     printf ' -- Quorumfence <quorumfence@localhost>  %s\n' "$(date -R -d "@$SOURCE_DATE_EPOCH")"
   } | gzip -9n >"$documents/changelog.gz"
-  gzip -9nc "$home/CHANGELOG.md" >"$documents/CHANGELOG.md.gz"
 }
 
 program() { # MODULE: its jar and the jars it needs

@@ -29,7 +29,7 @@ class ReleasedAnswersTest {
     /** Lists of sentences, whose number may change too. */
     private static final Set<String> SENTENCES = Set.of("problems");
 
-    /** docs/upgrading.md announces these: a cell is critical until the VMs of its failed host are back. */
+    /** CHANGELOG.md announces these: a cell is critical until the VMs of its failed host are back. */
     private static final List<String> ANNOUNCED = List.of(
             "GET /v1/hosts fenced.body.verdict was degraded and is critical",
             "GET /v1/hosts fenced.body.cells[0].verdict was degraded and is critical");

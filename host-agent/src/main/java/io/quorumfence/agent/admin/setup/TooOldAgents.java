@@ -27,7 +27,7 @@ public final class TooOldAgents {
 
     public static String refusal(List<String> hosts) {
         return "the agent on " + String.join(", ", hosts)
-                + " is older than 0.6; upgrade it to 0.6.0 first (docs/upgrading.md#070)";
+                + " is older than 0.6; upgrade it to 0.6.0 first (CHANGELOG.md#070)";
     }
 
     /** An installed package counts too, because a plan starts and restarts agents. */
