@@ -38,8 +38,6 @@ public final class ImageRights {
     private static final Logger LOG = LoggerFactory.getLogger(ImageRights.class);
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long PAUSE_PER_VM_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** Applies while qemu may open every image, because such rights seldom change. */
-    private static final long CALM_PAUSE_PER_VM_NS = TimeUnit.MILLISECONDS.toNanos(200);
     /** A line for each file as root, then the same as the user: whether it exists, is readable and is writable. */
     private static final String RIGHTS = """
             look='for file; do for right in e r w; do [ ! -$right "$file" ] || printf $right; done; echo; done'
@@ -68,7 +66,6 @@ public final class ImageRights {
     private final Map<Use, Rights> rights = new ConcurrentHashMap<>();
     private final Set<Batch> busy = ConcurrentHashMap.newKeySet();
     private long dueNs = Long.MIN_VALUE;
-    private long calmUntilNs = Long.MIN_VALUE;
     private boolean changesOwners;
 
     public ImageRights(HostResources resources, Executor threads, Path qemuConf) {
@@ -91,9 +88,8 @@ public final class ImageRights {
                 images.put(xml, images(DomainDefinition.parse(xml)));
             }
         }
-        if (nowNs >= dueNs && (nowNs >= calmUntilNs || !areAllGranted(qemuUser, hasSiteHook))) {
+        if (nowNs >= dueNs) {
             dueNs = nowNs + PAUSE_NS + definitions.size() * PAUSE_PER_VM_NS;
-            calmUntilNs = nowNs + definitions.size() * CALM_PAUSE_PER_VM_NS;
             check(qemuUser);
         }
         Map<String, String> denied = new HashMap<>();
@@ -104,13 +100,6 @@ public final class ImageRights {
                         "runs qemu as " + use.user + ", which may not " + (image.isWritten ? "write " : "read ")
                                 + use.path))));
         return denied;
-    }
-
-    private boolean areAllGranted(String qemuUser, boolean hasSiteHook) {
-        return images.values().stream()
-                .flatMap(List::stream)
-                .allMatch(image -> use(image, qemuUser).stream()
-                        .allMatch(use -> rights.containsKey(use) && !isDenied(image, rights.get(use), hasSiteHook)));
     }
 
     /** A missing file has its own finding. Where the server does not trust root, libvirt cannot change the owner. */

@@ -7,11 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,40 +45,6 @@ class ImageRightsTest {
 
         assertThat(rights.denials(Set.of(xml), "54321:54321", false, 0).getOrDefault(xml, ""))
                 .isEqualTo(denied.isEmpty() ? "" : "runs qemu as 54321:54321, which may not " + denied + " " + image);
-    }
-
-    @Test
-    void aLargeCellChecksRarelyUnlessAnImageIsNewOrDenied() throws IOException {
-        Path conf = Files.writeString(directory.resolve("qemu.conf"), "dynamic_ownership = 0");
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Set<String> definitions = new HashSet<>();
-        for (int i = 0; i < 200; i++) {
-            definitions.add(vmOn("image" + i, "rw-rw-rw-"));
-        }
-        ImageRights rights = new ImageRights(new HostResources(Runnable::run, () -> {}), Runnable::run, conf);
-        assertThat(denialsAt(0, rights, definitions)).isEmpty();
-
-        String changed = vmOn("image0", "rw-------");
-        assertThat(denialsAt(10, rights, definitions)).as("not checked yet").isEmpty();
-        assertThat(denialsAt(40, rights, definitions)).containsOnlyKeys(changed);
-
-        vmOn("image0", "rw-rw-rw-");
-        assertThat(denialsAt(50, rights, definitions)).isEmpty();
-
-        String added = vmOn("new", "rw-------");
-        definitions.add(added);
-        assertThat(denialsAt(60, rights, definitions)).containsOnlyKeys(added);
-    }
-
-    private String vmOn(String name, String permissions) throws IOException {
-        Path image = Files.writeString(directory.resolve(name), "");
-        Files.setPosixFilePermissions(image, PosixFilePermissions.fromString(permissions));
-        return "<domain><devices><disk><source file='" + image + "'/></disk></devices></domain>";
-    }
-
-    private static Map<String, String> denialsAt(long seconds, ImageRights rights, Set<String> definitions)
-            throws IOException {
-        return rights.denials(definitions, "54321:54321", false, TimeUnit.SECONDS.toNanos(seconds));
     }
 
     /** Not even root may write that file of the kernel, as on a read-only mount. */
