@@ -60,8 +60,6 @@ public final class RecoveryLoop implements GateListener {
     private static final int PAUSE_PER_STEP = 9;
 
     private static final long POLL_PAUSE_MS = 100;
-    /** The pause between polls, and between steps, while the planner {@link Planner#onlyFollowsStarts}. */
-    private static final long FOLLOW_MS = 1_000;
     /** After a quiet time, so much of the pauses between polls, and between steps, is left out. */
     private static final Duration BURST = Duration.ofMillis(800);
 
@@ -316,7 +314,7 @@ public final class RecoveryLoop implements GateListener {
     private long pauseMs(HostId host) {
         BurstLimit limit = polls.computeIfAbsent(host, any -> new BurstLimit(BURST, gate.nowNs()));
         limit.owe(TimeUnit.MILLISECONDS.toNanos(POLL_PAUSE_MS), gate.nowNs());
-        return planner.onlyFollowsStarts() ? FOLLOW_MS : Math.max(1, limit.waitMs(gate.nowNs()));
+        return Math.max(1, limit.waitMs(gate.nowNs()));
     }
 
     /** An exception in here counts as a failed poll. */
@@ -378,7 +376,7 @@ public final class RecoveryLoop implements GateListener {
     private void stepSoon() {
         if (!isStepDue && !gate.isStopped()) {
             isStepDue = true;
-            long pauseMs = planner.onlyFollowsStarts() ? FOLLOW_MS : Math.min(TICK_MS / 2, steps.waitMs(gate.nowNs()));
+            long pauseMs = Math.min(TICK_MS / 2, steps.waitMs(gate.nowNs()));
             vertx.setTimer(Math.max(planner.intents().areClosed() ? BATCH_MS : 1, pauseMs), id -> {
                 isStepDue = false;
                 long begunNs = gate.nowNs();

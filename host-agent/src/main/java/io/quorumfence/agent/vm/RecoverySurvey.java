@@ -49,7 +49,7 @@ public final class RecoverySurvey {
     private static final long MEASURE_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long PROBE_PER_NEED_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** In a failover, each coordinator asks for a report every second, and each start looks at some resource. */
+    /** In a failover, each coordinator asks for a report after each start, and each start looks at some resource. */
     private static final long ASSESS_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** The last answer about a pool stands for this long, because a failover keeps libvirt busy. */

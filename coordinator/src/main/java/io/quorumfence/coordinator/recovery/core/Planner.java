@@ -65,8 +65,6 @@ import java.util.stream.Stream;
 public final class Planner {
     private static final long CATALOG_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long FORGET_NS = TimeUnit.SECONDS.toNanos(10);
-    /** So many starts keep a host busy for seconds. */
-    private static final int LONG_LIST = 8;
 
     private final RecoverySettings settings;
     private final Catalog catalog = new Catalog();
@@ -310,15 +308,6 @@ public final class Planner {
                 && intents.areClosed()
                 && losses.areSettled()
                 && reports.values().stream().allMatch(HostFindings::isCalm);
-    }
-
-    /** Whether a host works through a long list of starts by itself, and no VM or operator waits for this planner. */
-    public boolean onlyFollowsStarts() {
-        return intents.areClosed()
-                && reports.values().stream().anyMatch(report -> report.starting.size() >= LONG_LIST)
-                // A VM that its new host lists only waits for that host's news.
-                && statuses.stream()
-                        .allMatch(vm -> vm.phase() != Phase.WAITING || RecoveryRefusal.VM_LISTED.is(vm.code()));
     }
 
     /** Where the VMs of a host would go if it were lost now, in start order. Changes nothing. */

@@ -2,21 +2,17 @@ package io.quorumfence.coordinator.recovery.core;
 
 import static io.quorumfence.coordinator.recovery.core.PlannerRig.H1;
 import static io.quorumfence.coordinator.recovery.core.PlannerRig.H2;
-import static io.quorumfence.coordinator.recovery.core.PlannerRig.H3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.cell.core.Reason;
 import io.quorumfence.coordinator.cell.core.StartQuestion;
 import io.quorumfence.coordinator.gate.core.Verdict;
-import io.quorumfence.coordinator.recovery.core.plan.CellFacts;
 import io.quorumfence.coordinator.recovery.core.plan.CellFacts.Health;
 import io.quorumfence.coordinator.recovery.core.plan.RecoveryCommand;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LeadTest {
@@ -73,29 +69,6 @@ class LeadTest {
         rig.set(H1, Health.SUSPECTED);
         assertThat(rig.asks(10)).hasSizeGreaterThan(1);
         assertThat(rig.bids).isOne();
-    }
-
-    @Test
-    void aPlannerSlowsDownOnlyWhileALongListNeedsNothingFromIt() {
-        List<VmEntry> listed = Stream.generate(() -> rig.vm(H1)).limit(8).toList();
-        rig.set(H1, Health.GONE);
-        listed.forEach(one -> rig.grant(one, H2));
-        rig.starting.put(H2, listed.stream().map(VmEntry::vm).toList());
-        rig.run(1);
-        assertThat(rig.planner.onlyFollowsStarts()).as("one VM has no permit").isFalse();
-
-        rig.grant(vm, H3);
-        rig.run(1);
-        assertThat(rig.planner.onlyFollowsStarts()).isTrue();
-
-        rig.hosts.put(H3, new CellFacts.Host(Health.FIT, PlannerRig.BOOT, true, Set.of(vm.vm())));
-        rig.run(1);
-        assertThat(rig.status(vm).code()).isEqualTo("vm-listed");
-        assertThat(rig.planner.onlyFollowsStarts()).isTrue();
-
-        rig.starting.put(H2, List.of(listed.get(0).vm()));
-        rig.run(1);
-        assertThat(rig.planner.onlyFollowsStarts()).as("the list ends soon").isFalse();
     }
 
     @Test
