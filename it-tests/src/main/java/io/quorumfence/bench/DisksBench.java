@@ -1,5 +1,7 @@
 package io.quorumfence.bench;
 
+import io.quorumfence.agent.fencing.core.Verdicts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.disk.Disks;
 import io.quorumfence.agent.diskwatch.DiskWatch;
 import io.quorumfence.agent.diskwatch.core.DiskAlert;
@@ -81,7 +83,8 @@ final class DisksBench implements Callable<Integer> {
         cell.powerOnAll();
         cell.run(10_000);
         AgentState agent = Objects.requireNonNull(cell.host(0).agent.state());
-        DiskView view = new DiskView(DiskFacts.of(agent, cell.host(0).nowNs()), vm -> false, Long.MAX_VALUE);
+        long nowNs = cell.host(0).nowNs();
+        DiskView view = new DiskView(DiskFacts.of(CoreView.of(agent), Verdicts.of(agent, nowNs), nowNs), vm -> false, Long.MAX_VALUE);
         CompletableFuture<List<DiskAlert>> raised = new CompletableFuture<>();
         String uri = "test://" + node(dir);
         try (WatchedGuests guests = new WatchedGuests(uri);

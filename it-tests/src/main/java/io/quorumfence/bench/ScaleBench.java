@@ -155,10 +155,10 @@ final class ScaleBench implements Callable<Integer> {
             cell.runUntil(() -> allowed.get() == 1, LIMIT, "a start");
             simulatedMs.add((cell.nowNs() - askedNs) / 1e6);
             realMs.add((host.recordNs + host.stepsNs - realNs) / 1e6);
-            long version = host.view().record().version();
+            long version = host.view().known().orElseThrow().version();
             cell.runUntil(
                     () -> cell.hosts.stream()
-                            .allMatch(one -> one.view().record().version() >= version),
+                            .allMatch(one -> one.view().known().orElseThrow().version() >= version),
                     LIMIT,
                     "all hosts know the start");
             dearest = Math.max(dearest, sum(cell, one -> one.recordBytes) - bytes);
@@ -193,7 +193,7 @@ final class ScaleBench implements Callable<Integer> {
         long lostNs = cell.nowNs();
         dead.powerOff();
         Supplier<Optional<Claim>> proof = () ->
-                asked.view().record().claims().stream().filter(Claim::isProven).findFirst();
+                asked.view().known().orElseThrow().claims().stream().filter(Claim::isProven).findFirst();
         cell.runUntil(() -> proof.get().isPresent(), LIMIT, "a proof");
         PermitBasis basis =
                 new PermitBasis.ProvenClaim(proof.get().orElseThrow().token());

@@ -49,12 +49,8 @@ public final class NetworkRoute {
      * For a request that changes nothing. The first answer counts.
      *
      * @param attempt asks one address; it must end by itself, and fail only without an answer
+     * @param waitMs how long the machine may keep the request before it answers
      */
-    public <T> Future<T> read(Function<String, Future<T>> attempt) {
-        return read(attempt, 0);
-    }
-
-    /** The same for a request that the machine may keep for so long before it answers. */
     public <T> Future<T> read(Function<String, Future<T>> attempt, long waitMs) {
         boolean triesFirst = current != 0 && System.nanoTime() - firstTriedNs >= RETURN_NS;
         Call<T> call = new Call<>(attempt);

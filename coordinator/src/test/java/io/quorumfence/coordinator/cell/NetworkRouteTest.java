@@ -42,7 +42,7 @@ class NetworkRouteTest {
             Thread loop = Thread.currentThread();
             Function<String, Future<Boolean>> silent =
                     address -> Promise.<Boolean>promise().future();
-            Future.all(Stream.of(route.read(silent), route.send(silent))
+            Future.all(Stream.of(route.read(silent, 0), route.send(silent))
                             .map(call -> call.timeout(200, TimeUnit.MILLISECONDS)
                                     .otherwise(late -> loop.equals(Thread.currentThread())))
                             .toList())
@@ -55,7 +55,7 @@ class NetworkRouteTest {
     @Test
     void whenAReadFindsTheNetworkLostAnUnansweredCallFollowsIt() {
         Future<String> call = route.send(this::attempt);
-        Future<String> read = route.read(this::attempt);
+        Future<String> read = route.read(this::attempt, 0);
         answers.get(1).fail(new TimeoutException());
         answers.get(2).complete("status");
         answers.get(3).complete("done");
@@ -82,7 +82,7 @@ class NetworkRouteTest {
     void afterACallHasTimedOutReadsDoNotLeadBackToItsNetwork() {
         var unused = route.send(this::attempt);
         answers.get(0).fail(new TimeoutException());
-        unused = route.read(this::attempt);
+        unused = route.read(this::attempt, 0);
         answers.get(1).complete("status");
         unused = route.send(this::attempt);
         assertThat(asked).containsExactly("a", "b", "b");

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.cell.core.AgentPhase;
 import io.quorumfence.coordinator.cell.core.AgentReport;
 import io.quorumfence.coordinator.cell.core.AgentStatus;
@@ -124,7 +125,7 @@ class StatusScreenTest {
         CellView view =
                 CellView.of(new CellState(CELL, agents, Map.of(), false, false, 0, Map.of()), GatePolicy.standard(), 0);
         return StatusScreen.of(
-                new CellConditions()
+                new CellConditions(TimeUnit.NANOSECONDS::toMillis)
                         .next(view, Optional.empty(), Risks.NONE, new CoordinatorCensus(List.of()), List.of())
                         .status(),
                 false);

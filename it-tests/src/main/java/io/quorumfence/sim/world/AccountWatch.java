@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.protocol.CellStatus;
 import io.quorumfence.coordinator.protocol.Finding;
 import io.quorumfence.coordinator.protocol.Health;
@@ -64,7 +65,7 @@ public final class AccountWatch {
         coordinator = 0;
         for (SimPlanner one : recovery.livingCoordinators()) {
             Planner planner = one.planner();
-            CellConditions known = conditions.computeIfAbsent(one, any -> new CellConditions());
+            CellConditions known = conditions.computeIfAbsent(one, any -> new CellConditions(TimeUnit.NANOSECONDS::toMillis));
             CellPicture picture = known.next(
                     one.view(),
                     Optional.of(planner),

@@ -1,5 +1,8 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.Verdicts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.diskwatch.core.DiskAlert;
 import io.quorumfence.agent.diskwatch.core.DiskCalls;
 import io.quorumfence.agent.diskwatch.core.DiskCommand;
@@ -57,7 +60,8 @@ final class SimDiskWatch {
     }
 
     private DiskFacts facts() {
-        return DiskFacts.of(Objects.requireNonNull(host.agent.state()), host.nowNs());
+        AgentState state = Objects.requireNonNull(host.agent.state());
+        return DiskFacts.of(CoreView.of(state), Verdicts.of(state, host.nowNs()), host.nowNs());
     }
 
     private void tick() {

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.api.RecoveryViews;
 import io.quorumfence.coordinator.cell.core.CellView;
 import io.quorumfence.coordinator.reboot.core.HostReboot;
@@ -49,7 +50,7 @@ public final class SimReboot {
     private final SimCell cell;
     private final SimRecovery recovery;
     private final SimPlanner coordinator;
-    private final CellConditions conditions = new CellConditions();
+    private final CellConditions conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
     private final Map<SimHost, Stored> stored = new HashMap<>();
     private int interruptions;
     private int running;

@@ -2,6 +2,9 @@ package io.quorumfence.agent.diskwatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.Verdicts;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.disk.Disks;
 import io.quorumfence.agent.diskwatch.core.DiskSettings;
 import io.quorumfence.agent.diskwatch.core.DiskView;
@@ -38,8 +41,9 @@ class DiskWatchJobTest {
                 Schedule.configs(3, 1, 1, Profile.NORMAL.deadlines(), SelfFenceAction.STOP_VMS, 3, false), 1, false);
         cell.powerOnAll();
         cell.run(10_000);
-        DiskFacts facts = DiskFacts.of(
-                Objects.requireNonNull(cell.host(0).agent.state()), cell.host(0).nowNs());
+        AgentState state = Objects.requireNonNull(cell.host(0).agent.state());
+        long nowNs = cell.host(0).nowNs();
+        DiskFacts facts = DiskFacts.of(CoreView.of(state), Verdicts.of(state, nowNs), nowNs);
         Supplier<DiskView> view = () -> {
             if (hangs) {
                 repair.join();

@@ -68,7 +68,7 @@ class OldAgeTest {
     private final CellId cell = sample.h(1).config.cell();
     private final Planner planner =
             new Planner(cell, RecoverySettings.standard(RecoverySettings.Mode.RESTART), "p", GatePolicy.standard());
-    private final CellConditions conditions = new CellConditions();
+    private final CellConditions conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
     private final Map<HostId, Long> polled = new HashMap<>();
     private GateState gate = (GateState) field(field(sample.coordinator, "gate"), "state");
     private long nowNs = TimeUnit.DAYS.toNanos(1);

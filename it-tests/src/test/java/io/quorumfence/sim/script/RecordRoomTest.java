@@ -32,7 +32,7 @@ class RecordRoomTest {
     private final List<ReplyCommand> replies = new ArrayList<>();
 
     private CellRecord record() {
-        return CoreView.of(cell.agent(cell.host(0).id)).record();
+        return CoreView.of(cell.agent(cell.host(0).id)).known().orElseThrow();
     }
 
     private void grant(int number) {

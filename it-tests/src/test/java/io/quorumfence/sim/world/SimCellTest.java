@@ -86,7 +86,7 @@ public class SimCellTest {
         cell.tickNs = 25 * SimCell.MILLI;
         cell.powerOnAll();
         cell.run(6_000);
-        CellRecord record = CoreView.of(cell.agent(H1)).record();
+        CellRecord record = CoreView.of(cell.agent(H1)).known().orElseThrow();
         assertThat(record.hosts()).hasSize(hosts);
         cell.host(H1).adopt(VM);
         cell.run(4_000);
@@ -94,7 +94,7 @@ public class SimCellTest {
     }
 
     private Optional<Claim> claimOnH1() {
-        return CoreView.of(cell.agent(H2)).record().claims().stream()
+        return CoreView.of(cell.agent(H2)).known().orElseThrow().claims().stream()
                 .filter(claim -> claim.suspect().equals(H1))
                 .reduce((a, b) -> b);
     }
@@ -244,7 +244,7 @@ public class SimCellTest {
         cell.run(3_500);
         cell.host(H1).powerOn();
         cell.run(6_000);
-        CellRecord record = CoreView.of(cell.agent(H2)).record();
+        CellRecord record = CoreView.of(cell.agent(H2)).known().orElseThrow();
         assertThat(record.host(H1).orElseThrow().incarnation().counter()).isEqualTo(2);
         assertThat(record.isBarred(H1)).isFalse();
     }
@@ -261,7 +261,7 @@ public class SimCellTest {
         HostId reader = claim.claimer().equals(H2) ? new HostId("h3") : H2;
         cell.host(claim.claimer()).powerOff("claimer dies");
         cell.run(22_000);
-        CellRecord record = CoreView.of(cell.agent(reader)).record();
+        CellRecord record = CoreView.of(cell.agent(reader)).known().orElseThrow();
         List<Claim> onH1 =
                 record.claims().stream().filter(c -> c.suspect().equals(H1)).toList();
         assertThat(onH1).hasSize(1);

@@ -235,16 +235,8 @@ public final class RecoveryCalls {
                             new MigrationReport(migration.transfers(), migration.links(), sizes, migration.refusals()));
         }
 
-        public Survey with(List<Obstacle> found) {
-            return new Survey(findings, shutOff, vitals, direct, found, shutdown, migration, hugePages, usage);
-        }
-
         public Survey with(MigrationReport report) {
             return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, report, hugePages, usage);
-        }
-
-        public Survey with(HugePages pools) {
-            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, migration, pools, usage);
         }
 
         public Survey with(HostUsage measured) {

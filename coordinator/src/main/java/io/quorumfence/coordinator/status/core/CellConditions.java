@@ -75,10 +75,6 @@ public final class CellConditions {
     private Inputs.Stamp derived = Inputs.Stamp.NONE;
     private Map<VmId, VmCondition> vms = Map.of();
 
-    public CellConditions() {
-        this(TimeUnit.NANOSECONDS::toMillis);
-    }
-
     /** @param wallMs converts the time of a view */
     public CellConditions(LongUnaryOperator wallMs) {
         this.wallMs = wallMs;

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.cell.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.gate.core.GateBench;
 import io.quorumfence.coordinator.gate.core.HostDouble;
 import io.quorumfence.coordinator.gate.core.Verdict;
@@ -22,7 +23,7 @@ class CellHoldTest {
 
     private CellStatus status() {
         bench.passMs(4_000).statuses();
-        return new CellConditions()
+        return new CellConditions(TimeUnit.NANOSECONDS::toMillis)
                 .next(bench.view(), Optional.empty(), Risks.NONE, new CoordinatorCensus(List.of()), List.of())
                 .status();
     }

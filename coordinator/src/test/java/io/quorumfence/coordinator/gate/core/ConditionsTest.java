@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.gate.core;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.cell.core.AgentPhase;
 import io.quorumfence.coordinator.cell.core.AgentStatus;
 import io.quorumfence.coordinator.cell.core.CellView;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 /** The one condition of each host and VM in a cell without recovery, and where its alerts are filed. */
 class ConditionsTest {
     private final GateBench bench = new GateBench();
-    private final CellConditions conditions = new CellConditions();
+    private final CellConditions conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
 
     private CellPicture picture() {
         bench.passMs(4_000).statuses();

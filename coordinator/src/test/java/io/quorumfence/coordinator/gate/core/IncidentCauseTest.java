@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.gate.core;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.cell.core.AgentPhase;
 import io.quorumfence.coordinator.history.core.CellEvent;
 import io.quorumfence.coordinator.protocol.Event;
@@ -27,7 +28,7 @@ class IncidentCauseTest {
     private static final String ORDERED = "h1 was reset on the order of ann (cable: two)";
 
     private final GateBench bench = new GateBench();
-    private CellConditions conditions = new CellConditions();
+    private CellConditions conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
 
     private CellPicture picture() {
         bench.passMs(4_000).statuses();
@@ -165,7 +166,7 @@ class IncidentCauseTest {
         List<Event> history = history();
         history.removeIf(event -> !CellConditions.RECALLED.contains(event.kind()));
         bench.h2.causes = List.of();
-        conditions = new CellConditions();
+        conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
         assertThat(incident().title()).isEqualTo("h1 failed");
 
         conditions.recall(history);

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.gate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeUnit;
 import io.quorumfence.config.RecoverySettings;
 import io.quorumfence.coordinator.cell.core.AgentStatus;
 import io.quorumfence.coordinator.cell.core.GatePolicy;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** When the status says that a disk has two writers. */
 class TwoWritersTest {
     private final GateBench bench = new GateBench();
-    private final CellConditions conditions = new CellConditions();
+    private final CellConditions conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
     private final Planner planner = new Planner(
             new CellId("lab1"), RecoverySettings.standard(RecoverySettings.Mode.MANUAL), "p", GatePolicy.standard());
     private Optional<Planner> recovery = Optional.empty();

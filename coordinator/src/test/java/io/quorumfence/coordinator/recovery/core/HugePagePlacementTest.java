@@ -51,7 +51,7 @@ class HugePagePlacementTest {
                         ordinaryMiB + Stream.of(pools).mapToLong(Pool::freeMiB).sum(),
                         List.of(),
                         List.of(),
-                        Survey.EMPTY.with(new HugePages(SMALL, List.of(pools)))));
+                        new Survey(List.of(), List.of(), null, true, null, null, null, new HugePages(SMALL, List.of(pools)), null)));
     }
 
     private static Pool free(long pageKiB, long freeMiB) {

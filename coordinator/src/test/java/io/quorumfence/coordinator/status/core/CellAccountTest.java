@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.status.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.cell.core.AgentStatus;
 import io.quorumfence.coordinator.cell.core.CellAlerts;
 import io.quorumfence.coordinator.cell.core.CellState;
@@ -118,7 +119,7 @@ public class CellAccountTest {
 
     @Test
     void aCellThatWouldNotRecoverIsNotHealthy() {
-        CellStatus status = new CellConditions()
+        CellStatus status = new CellConditions(TimeUnit.NANOSECONDS::toMillis)
                 .next(view(), Optional.empty(), Risks.of(0, List.of()), new CoordinatorCensus(List.of()), List.of())
                 .status();
         assertThat(status.verdict()).isEqualTo(Health.DEGRADED);
@@ -182,7 +183,7 @@ public class CellAccountTest {
     }
 
     public static CellPicture of(CellView view) {
-        return new CellConditions()
+        return new CellConditions(TimeUnit.NANOSECONDS::toMillis)
                 .next(view, Optional.empty(), Risks.NONE, new CoordinatorCensus(List.of()), List.of());
     }
 }

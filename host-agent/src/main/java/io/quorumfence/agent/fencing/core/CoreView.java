@@ -172,11 +172,6 @@ public record CoreView(
                         .isEmpty();
     }
 
-    /** The newest record that the agent knows, for a caller that knows that there is one. */
-    public CellRecord record() {
-        return known.orElseThrow(() -> new IllegalStateException("no record is known yet"));
-    }
-
     public long recordVersion() {
         return known.map(CellRecord::version).orElse(0L);
     }

@@ -52,11 +52,6 @@ public interface DiskFacts {
         return false;
     }
 
-    /** For a caller that steps the state itself. */
-    static DiskFacts of(AgentState state, long nowNs) {
-        return of(CoreView.of(state), Verdicts.of(state, nowNs), nowNs);
-    }
-
     /** @param nowNs read after the view: a pause of the process may have outlasted the lease since the last step */
     static DiskFacts of(CoreView view, Verdicts verdicts, long nowNs) {
         return new PublishedDiskFacts(view, verdicts, view.lease().lives(nowNs));
