@@ -1,14 +1,14 @@
 package io.quorumfence.bench;
 
-import io.quorumfence.agent.fencing.core.Verdicts;
-import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.disk.Disks;
 import io.quorumfence.agent.diskwatch.DiskWatch;
 import io.quorumfence.agent.diskwatch.core.DiskAlert;
 import io.quorumfence.agent.diskwatch.core.DiskSettings;
 import io.quorumfence.agent.diskwatch.core.DiskView;
 import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.fencing.core.DiskFacts;
+import io.quorumfence.agent.fencing.core.Verdicts;
 import io.quorumfence.agent.libvirt.HostVms;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.StorageCare;
@@ -84,7 +84,8 @@ final class DisksBench implements Callable<Integer> {
         cell.run(10_000);
         AgentState agent = Objects.requireNonNull(cell.host(0).agent.state());
         long nowNs = cell.host(0).nowNs();
-        DiskView view = new DiskView(DiskFacts.of(CoreView.of(agent), Verdicts.of(agent, nowNs), nowNs), vm -> false, Long.MAX_VALUE);
+        DiskView view = new DiskView(
+                DiskFacts.of(CoreView.of(agent), Verdicts.of(agent, nowNs), nowNs), vm -> false, Long.MAX_VALUE);
         CompletableFuture<List<DiskAlert>> raised = new CompletableFuture<>();
         String uri = "test://" + node(dir);
         try (WatchedGuests guests = new WatchedGuests(uri);

@@ -57,7 +57,8 @@ final class PlacementLoad implements IntSupplier {
                     .sum();
             RecoveryCalls.Feed feed = new RecoveryCalls.Feed(
                     RecoveryCalls.Cursor.START, new Catalog.Changes(entries, List.of(), List.of()));
-            RecoveryCalls.Survey survey = new RecoveryCalls.Survey(List.of(), List.of(), null, true, List.of(), null, null, null, null);
+            RecoveryCalls.Survey survey =
+                    new RecoveryCalls.Survey(List.of(), List.of(), null, true, List.of(), null, null, null, null);
             planner.reported(
                     host,
                     new RecoveryCalls.Report(

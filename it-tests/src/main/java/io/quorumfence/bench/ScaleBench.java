@@ -192,8 +192,9 @@ final class ScaleBench implements Callable<Integer> {
         ScaleHost asked = cell.hosts.get(1);
         long lostNs = cell.nowNs();
         dead.powerOff();
-        Supplier<Optional<Claim>> proof = () ->
-                asked.view().known().orElseThrow().claims().stream().filter(Claim::isProven).findFirst();
+        Supplier<Optional<Claim>> proof = () -> asked.view().known().orElseThrow().claims().stream()
+                .filter(Claim::isProven)
+                .findFirst();
         cell.runUntil(() -> proof.get().isPresent(), LIMIT, "a proof");
         PermitBasis basis =
                 new PermitBasis.ProvenClaim(proof.get().orElseThrow().token());

@@ -2,7 +2,6 @@ package io.quorumfence.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.cell.core.AgentPhase;
 import io.quorumfence.coordinator.cell.core.AgentReport;
 import io.quorumfence.coordinator.cell.core.AgentStatus;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

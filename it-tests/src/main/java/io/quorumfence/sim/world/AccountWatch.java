@@ -1,6 +1,5 @@
 package io.quorumfence.sim.world;
 
-import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.protocol.CellStatus;
 import io.quorumfence.coordinator.protocol.Finding;
 import io.quorumfence.coordinator.protocol.Health;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Compares what each coordinator's status says with the simulated world. It only reads, and schedules nothing. */
@@ -65,7 +65,8 @@ public final class AccountWatch {
         coordinator = 0;
         for (SimPlanner one : recovery.livingCoordinators()) {
             Planner planner = one.planner();
-            CellConditions known = conditions.computeIfAbsent(one, any -> new CellConditions(TimeUnit.NANOSECONDS::toMillis));
+            CellConditions known =
+                    conditions.computeIfAbsent(one, any -> new CellConditions(TimeUnit.NANOSECONDS::toMillis));
             CellPicture picture = known.next(
                     one.view(),
                     Optional.of(planner),

@@ -1,8 +1,5 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.fencing.core.AgentState;
-import io.quorumfence.agent.fencing.core.Verdicts;
-import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.diskwatch.core.DiskAlert;
 import io.quorumfence.agent.diskwatch.core.DiskCalls;
 import io.quorumfence.agent.diskwatch.core.DiskCommand;
@@ -12,7 +9,10 @@ import io.quorumfence.agent.diskwatch.core.DiskSettings;
 import io.quorumfence.agent.diskwatch.core.DiskView;
 import io.quorumfence.agent.diskwatch.core.MemoryView;
 import io.quorumfence.agent.diskwatch.core.RunningVm;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.fencing.core.DiskFacts;
+import io.quorumfence.agent.fencing.core.Verdicts;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;

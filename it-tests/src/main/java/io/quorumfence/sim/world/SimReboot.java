@@ -1,6 +1,5 @@
 package io.quorumfence.sim.world;
 
-import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.api.RecoveryViews;
 import io.quorumfence.coordinator.cell.core.CellView;
 import io.quorumfence.coordinator.reboot.core.HostReboot;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**

@@ -2,13 +2,13 @@ package io.quorumfence.agent.diskwatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.fencing.core.AgentState;
-import io.quorumfence.agent.fencing.core.Verdicts;
-import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.disk.Disks;
 import io.quorumfence.agent.diskwatch.core.DiskSettings;
 import io.quorumfence.agent.diskwatch.core.DiskView;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.fencing.core.DiskFacts;
+import io.quorumfence.agent.fencing.core.Verdicts;
 import io.quorumfence.agent.libvirt.HostVms;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.RecurringJob;

@@ -67,7 +67,8 @@ class TwoHoldersTest {
 
         assertThat(holders).as("who held the lock").hasSizeGreaterThan(1);
         assertThat(tokens).hasSize(1);
-        List<Claim> claims = CoreView.of(cell.agent(cell.host(1).id)).known().orElseThrow().claims();
+        List<Claim> claims =
+                CoreView.of(cell.agent(cell.host(1).id)).known().orElseThrow().claims();
         assertThat(claims).singleElement().matches(Claim::isProven);
         assertThat(cell.oracle.violations).isEmpty();
     }

@@ -2,7 +2,6 @@ package io.quorumfence.coordinator.cell.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.gate.core.GateBench;
 import io.quorumfence.coordinator.gate.core.HostDouble;
 import io.quorumfence.coordinator.gate.core.Verdict;
@@ -15,6 +14,7 @@ import io.quorumfence.model.ClaimStage;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** What operators and callers of the gate are told about a hold. */

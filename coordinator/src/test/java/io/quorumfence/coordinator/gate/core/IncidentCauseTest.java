@@ -3,7 +3,6 @@ package io.quorumfence.coordinator.gate.core;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.cell.core.AgentPhase;
 import io.quorumfence.coordinator.history.core.CellEvent;
 import io.quorumfence.coordinator.protocol.Event;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** An incident names why its host went down, and advises accordingly. */

@@ -51,7 +51,16 @@ class HugePagePlacementTest {
                         ordinaryMiB + Stream.of(pools).mapToLong(Pool::freeMiB).sum(),
                         List.of(),
                         List.of(),
-                        new Survey(List.of(), List.of(), null, true, null, null, null, new HugePages(SMALL, List.of(pools)), null)));
+                        new Survey(
+                                List.of(),
+                                List.of(),
+                                null,
+                                true,
+                                null,
+                                null,
+                                null,
+                                new HugePages(SMALL, List.of(pools)),
+                                null)));
     }
 
     private static Pool free(long pageKiB, long freeMiB) {

@@ -2,7 +2,6 @@ package io.quorumfence.coordinator.status.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.TimeUnit;
 import io.quorumfence.coordinator.cell.core.AgentStatus;
 import io.quorumfence.coordinator.cell.core.CellAlerts;
 import io.quorumfence.coordinator.cell.core.CellState;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
