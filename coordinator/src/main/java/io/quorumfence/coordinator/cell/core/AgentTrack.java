@@ -40,8 +40,4 @@ public record AgentTrack(
     boolean isPolledSince(long sinceNs) {
         return latest != null && latest.startedNs() >= sinceNs;
     }
-
-    boolean isSilentSince(long sinceNs) {
-        return latest instanceof AgentReport.Silent && answeredSince(sinceNs).isEmpty();
-    }
 }

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -141,16 +140,5 @@ public record CellState(
                         .map(answer -> answer.status().record())
                         .filter(Objects::nonNull)
                         .anyMatch(record -> record.members().contains(host));
-    }
-
-    /**
-     * Whether a request has the statuses it needs. An agent that was already silent is not waited for, because each of
-     * its polls takes the whole timeout. The exception is a host whose silence alone would refuse the request.
-     */
-    public boolean isGathered(long askedNs, Predicate<HostId> needed, GatePolicy policy) {
-        return agents.entrySet().stream()
-                .allMatch(agent -> agent.getValue().isPolledSince(askedNs)
-                        || (!needed.test(agent.getKey())
-                                && agent.getValue().isSilentSince(askedNs - policy.recentNs())));
     }
 }

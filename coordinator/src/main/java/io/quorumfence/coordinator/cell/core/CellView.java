@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +103,24 @@ public final class CellView {
             hold = new CellHold(this);
         }
         return hold;
+    }
+
+    /**
+     * Whether a request has the statuses it needs. A silent agent is not waited for if it has been silent for a while
+     * or its host is proven gone, because each of its polls takes the whole timeout. The exception is a host whose
+     * silence alone would refuse the request.
+     */
+    public boolean isGathered(long askedNs, Predicate<HostId> needed, GatePolicy policy) {
+        return state.agents().keySet().stream()
+                .allMatch(host -> track(host).isPolledSince(askedNs)
+                        || (!needed.test(host) && staysSilent(host, askedNs - policy.recentNs())));
+    }
+
+    private boolean staysSilent(HostId host, long sinceNs) {
+        return track(host).latest() instanceof AgentReport.Silent
+                && (track(host).answeredSince(sinceNs).isEmpty()
+                        || record.flatMap(known -> known.provenOnNewestIncarnation(host))
+                                .isPresent());
     }
 
     /** The agent's status, if its newest poll was answered. */

@@ -52,7 +52,7 @@ public record FenceRequest(
     public FenceRequest judged(GateState gate, long nowNs) {
         CellView view = view(gate, nowNs);
         boolean gathered = nowNs >= progress.askedNs() + gate.policy().gatherNs()
-                || view.state().isGathered(progress.askedNs(), host -> !view.hasAgents(), gate.policy());
+                || view.isGathered(progress.askedNs(), host -> !view.hasAgents(), gate.policy());
         return gathered ? finding(new FenceJudge(gate.policy(), view).judge(this), proof(view), nowNs) : this;
     }
 

@@ -242,7 +242,8 @@ final class Turn {
 
     private boolean isDue(StartRequest request, CellState cell) {
         boolean gathered = request.stage() instanceof Gathering
-                && cell.isGathered(request.askedNs(), request.question().destination()::equals, policy());
+                && view(cell.cell())
+                        .isGathered(request.askedNs(), request.question().destination()::equals, policy());
         return gathered || nowNs >= dueNs(request);
     }
 

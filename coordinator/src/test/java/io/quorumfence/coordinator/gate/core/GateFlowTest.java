@@ -394,6 +394,39 @@ class GateFlowTest {
     }
 
     @Test
+    void theFirstJudgementDoesNotWaitForAHostThatIsProvenGone() {
+        bench.statuses().passMs(2_000);
+        bench.record.claim(5, bench.h1, 1, "h2", ClaimStage.PROVEN);
+        askWithoutAPollOfH1(bench.powerLost(2_000).statuses());
+        assertThat(bench.said(GateCommand.AskPermit.class)).hasSize(1);
+    }
+
+    @Test
+    void theFirstJudgementWaitsForAnUnprovenHostThatHasJustAnswered() {
+        bench.statuses().passMs(2_000);
+        askWithoutAPollOfH1(bench.powerLost(2_000).statuses());
+        assertThat(bench.request().isAnswerable()).isFalse();
+    }
+
+    /** That answer lists the VM, and would refuse the request. */
+    @Test
+    void theFirstJudgementWaitsWhileTheLatestPollOfAProvenHostWasAnswered() {
+        bench.statuses().passMs(500);
+        bench.record.claim(5, bench.h1, 1, "h2", ClaimStage.PROVEN);
+        askWithoutAPollOfH1(bench.powerLost(500));
+        assertThat(bench.request().isAnswerable()).isFalse();
+        bench.statuses();
+        assertThat(bench.said(GateCommand.AskPermit.class)).hasSize(1);
+    }
+
+    private static void askWithoutAPollOfH1(GateBench bench) {
+        bench.passMs(1).step(new GateObservation.StartAsked(1, ID, bench.question()));
+        bench.hosts.remove(bench.h1.id);
+        bench.passMs(1).statuses();
+        bench.hosts.put(bench.h1.id, bench.h1);
+    }
+
+    @Test
     void theAgentsArePolledFasterJustAfterAHostWithAFenceDeviceFellSilent() {
         long suspectMs = HostDouble.FAST.suspectMs();
         bench.powerLost(suspectMs).statuses();
