@@ -99,6 +99,12 @@ final class HealthMutants {
                                 "Math.min(pass.nowNs - lastPassNs, GAP_NS)",
                                 "pass.nowNs - cellUpNs")
                         .shownBy("order-after-long-outage"),
+                planner(
+                                "crash-restarts-before-the-next-is-known",
+                                "Attempt",
+                                "isRepeated || followsRunningVm",
+                                "isRepeated")
+                        .shownBy("order-after-crashes"),
                 planner("chain-times-out-at-once", "StartOrder", "missing.containsKey(other.vm())", "false")
                         .shownBy("order-times-out"),
                 planner("order-waits-for-stopped-vm", "StartOrder", "pass.facts.isListed(entry.vm())", "true")

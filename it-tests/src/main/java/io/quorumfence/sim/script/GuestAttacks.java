@@ -13,6 +13,7 @@ import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimMove;
 import io.quorumfence.sim.world.SimPlanner;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Guests panic and hang, or only seem to, and VMs start after others. Each host runs one VM at first. */
 final class GuestAttacks {
@@ -47,6 +48,7 @@ final class GuestAttacks {
                         "order-after-long-outage",
                         "all hosts are off for longer than the wait, twice",
                         GuestAttacks::outage),
+                attack("order-after-crashes", "a host's VMs crash, the last of a chain first", GuestAttacks::crashes),
                 attack("order-times-out", "the first VM of a chain is never ready", GuestAttacks::timeout),
                 attack("order-without-waiting", "the first VM runs elsewhere, then is stopped", GuestAttacks::noWait));
     }
@@ -178,13 +180,24 @@ final class GuestAttacks {
         mustFollow(cell, APP, WEB, 4_900 * SimCell.MILLI);
     }
 
+    private static void crashes(RecoveryStage cell) {
+        List.of(APP, WEB).forEach(vm -> cell.coordinator.migrate(vm, cell.h(1)));
+        cell.within(30_000, () -> cell.h(1).vms.isRunning(APP) && cell.h(1).vms.isRunning(WEB), "no migration");
+        chain(cell, "5m");
+        cell.run(10_000);
+        for (VmId vm : List.of(WEB, APP, VM)) {
+            cell.h(1).vms.crash(vm);
+            cell.run(700);
+        }
+        cell.within(500, () -> cell.runs(VM), "the first VM waits");
+        cell.within(30_000, () -> cell.runs(APP) && cell.runs(WEB), "the other VMs do not run");
+        mustFollow(cell, VM, APP, SimGuests.BOOT_NS);
+        mustFollow(cell, APP, WEB, 4_900 * SimCell.MILLI);
+    }
+
     private static void timeout(RecoveryStage cell) {
         SimGuests guests = chain(cell, "20s");
-        // A VM cannot wait for one whose crash no agent has reported yet.
-        for (int host = 1; host <= 3; host++) {
-            cell.h(host).vms.crash(vmOf(host));
-            cell.run(100);
-        }
+        IntStream.rangeClosed(1, 3).forEach(host -> cell.h(host).vms.crash(vmOf(host)));
         cell.within(4_000, () -> cell.runs(VM), "the first VM does not run");
         guests.set(VM, Condition.AGENT_STOPPED);
         cell.within(32_000, () -> cell.runs(APP) && cell.runs(WEB), "the other VMs wait for ever");

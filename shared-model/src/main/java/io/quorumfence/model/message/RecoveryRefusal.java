@@ -184,7 +184,7 @@ public enum RecoveryRefusal implements RefusalCode {
             "No action is needed. To start it on another host now, run qf vm retry VM."),
     CRASH_PAUSE(
             "crash-pause",
-            "The VM has crashed again, and restarts after a pause.",
+            "The VM has crashed, and restarts after a pause.",
             "No action is needed. Its log in /var/log/libvirt/qemu may show the cause."),
     RULE_BROKEN(
             "rule-broken",

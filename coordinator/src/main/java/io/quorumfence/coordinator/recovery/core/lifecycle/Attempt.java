@@ -90,16 +90,24 @@ final class Attempt {
         }
     }
 
-    /** Why a VM that has crashed again does not start yet. The pause doubles with each crash, from 2 s to 64 s. */
-    Optional<String> crashPause(VmEntry entry, long nowNs) {
-        if (entry.state() != VmEntry.State.CRASHED || entry.crashes() < 2) {
+    /**
+     * Why a VM that has crashed does not start yet. From the second crash on, the pause doubles from 2 s to 64 s.
+     *
+     * @param followsRunningVm it starts after a VM that seems to run. Crashes are reported one by one, so even the
+     *     first then gets the shortest pause
+     */
+    Optional<String> crashPause(VmEntry entry, boolean followsRunningVm, long nowNs) {
+        boolean isRepeated = entry.crashes() > 1;
+        if (entry.state() != VmEntry.State.CRASHED || !(isRepeated || followsRunningVm)) {
             return Optional.empty();
         }
         crashSeenNs = Math.min(crashSeenNs, nowNs);
-        int seconds = 1 << Math.min(entry.crashes() - 1, CRASH_DOUBLINGS_MAX);
+        int seconds = 1 << (isRepeated ? Math.min(entry.crashes() - 1, CRASH_DOUBLINGS_MAX) : 1);
+        String why = isRepeated
+                ? "it crashed " + entry.crashes() + " times in a row"
+                : "a VM that goes before it may have crashed too";
         return nowNs - crashSeenNs < seconds * SECOND_NS
-                ? Optional.of(
-                        "it crashed " + entry.crashes() + " times in a row, so it restarts after " + seconds + " s")
+                ? Optional.of(why + ", so it restarts after " + seconds + " s")
                 : Optional.empty();
     }
 

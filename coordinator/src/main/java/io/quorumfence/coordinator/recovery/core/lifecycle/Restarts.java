@@ -230,7 +230,9 @@ public final class Restarts {
                     .orElseGet(() -> pass.unplaced(entry));
         }
         HostId destination = chosen.get();
-        Optional<String> crashed = attempt.crashPause(entry, pass.nowNs);
+        boolean followsRunningVm =
+                pass.catalog.dependencies().of(entry.vm()).stream().anyMatch(pass::runs);
+        Optional<String> crashed = attempt.crashPause(entry, followsRunningVm, pass.nowNs);
         if (crashed.isPresent()) {
             return VmStatuses.ofStart(entry, Phase.WAITING, RecoveryRefusal.CRASH_PAUSE.code(), crashed.get())
                     .to(destination);
