@@ -48,6 +48,9 @@ public final class IntentWatch {
         private VmIntent.Result result = VmIntent.Result.OPEN;
         private boolean isClosed;
 
+        /** By host, the agent process that a coordinator with the outcome could have told of it; else -1. */
+        private final int[] told = cell.hosts().stream().mapToInt(host -> -1).toArray();
+
         private Command(SimPlanner taker, TrackedIntent request) {
             this.taker = taker;
             this.request = request;
@@ -180,7 +183,10 @@ public final class IntentWatch {
         long allowedMs = request.intent().goal() == VmIntent.Goal.START ? Long.MAX_VALUE : DEADLINE_MAX_MS;
         long deadlineNs = Math.min(one.answeredNs, nowNs)
                 + Math.min(request.intent().wish().deadlineMs(), allowedMs) * SimCell.MILLI;
-        long dueNs = areInformed ? Math.min(one.endedNs, deadlineNs) : deadlineNs;
+        noteWhoMayKnowOutcome(one);
+        // If the outcome has died with all who knew it, the other coordinators have until the deadline.
+        boolean isOutcomeAlive = answers.stream().anyMatch(Optional::isPresent) || mayAnAgentKnowOutcome(one);
+        long dueNs = areInformed && isOutcomeAlive ? Math.min(one.endedNs, deadlineNs) : deadlineNs;
         if (nowNs - SPREAD_NS > Math.max(dueNs, cell.disturbedNs()) || (request.isDraft() && one.answeredNs != NEVER)) {
             one.isClosed = true;
             // Agents keep intents only in memory.
@@ -197,6 +203,24 @@ public final class IntentWatch {
                 fail(one, known.size() + " of " + living.size() + " coordinators know " + one + ", as " + answers);
             }
         }
+    }
+
+    private void noteWhoMayKnowOutcome(Command one) {
+        List<Integer> agents = agents();
+        for (SimPlanner it : living) {
+            if (it.find(one.request.intent().id())
+                    .flatMap(TrackedIntent::outcome)
+                    .isPresent()) {
+                cell.hosts().stream()
+                        .filter(host -> !it.isCutOffFrom(host))
+                        .forEach(host -> one.told[host.index] = agents.get(host.index));
+            }
+        }
+    }
+
+    private boolean mayAnAgentKnowOutcome(Command one) {
+        return cell.hosts().stream()
+                .anyMatch(host -> host.agent.isUp() && one.told[host.index] == host.agent.process());
     }
 
     private void shown(Command one, VmIntent.Result result) {

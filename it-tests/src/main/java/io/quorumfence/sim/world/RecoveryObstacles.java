@@ -28,7 +28,9 @@ final class RecoveryObstacles {
     Optional<Limit> find(String shown) {
         if (shown.startsWith("held catalog-behind")) {
             Stream<VmChange> edits = recent.stream().limit(1).flatMap(recovery.history::optionalEditsSince);
-            return when(Stream.concat(recent.stream(), edits).anyMatch(this::isStranded), Limit.CATALOG_BEHIND);
+            return when(
+                    Stream.concat(recent.stream(), edits).anyMatch(this::isStranded) || mayHaveRestartedUnseen(),
+                    Limit.CATALOG_BEHIND);
         }
         if (shown.startsWith("blocked no-definition") || shown.equals(SimRecovery.NOT_LISTED)) {
             return when(isStartUnpublished(shown), Limit.CATALOG_BEHIND);
@@ -63,10 +65,31 @@ final class RecoveryObstacles {
         return destinations.stream().allMatch(change::isFedTo);
     }
 
-    /** Only a host that is out of the cell may have it, or a restore has taken it from its host. */
+    /** Only a host that is out of the cell may have it, or its host has lost it by a restore or with a transient VM. */
     private boolean isStranded(VmChange change) {
-        return (!destinations.contains(change.host) || change.lostNs[change.host.index] != VmChange.NEVER)
+        boolean hasEndedWithBoot = !change.spec.persistent() && !change.isNoticed() && change.boot != change.host.boots;
+        return (!destinations.contains(change.host)
+                        || change.lostNs[change.host.index] != VmChange.NEVER
+                        || hasEndedWithBoot)
                 && !isEverywhere(change);
+    }
+
+    /**
+     * The VM's host died before another had its last change, and only a host that is out of the cell knows which VMs it
+     * has restarted since. Heartbeats do not name those, so this VM may be one.
+     */
+    private boolean mayHaveRestartedUnseen() {
+        return recovery.history
+                .last(vm, change -> change.kind != Kind.DETAIL)
+                .filter(last -> last.boot != last.host.boots
+                        && cell.hosts().stream().noneMatch(host -> host != last.host && last.isFedTo(host)))
+                .filter(last -> cell.oracle.fates.lastHosts().keySet().stream()
+                        .flatMap(other -> recovery.history.of(other).stream())
+                        .anyMatch(run -> run.kind == Kind.RUN
+                                && run.host != last.host
+                                && run.atNs > last.atNs
+                                && isStranded(run)))
+                .isPresent();
     }
 
     /** A VM may be missing from the list only if not even a beat can have told of its last start. */

@@ -271,7 +271,11 @@ public final class SimOwners {
         images.modify(disk);
         domains.stored.replace(vm, spec);
         BooleanSupplier runs = whileItRuns(host, vm);
-        history.add(kind, host, spec, () -> runs.getAsBoolean() || spec.equals(domains.stored.get(vm)));
+        // The VM has gone on elsewhere, so the cell never learns what became of this fenced copy.
+        boolean isFenced = history.last(vm, change -> change.kind == Kind.RUN)
+                .filter(run -> run.host != host)
+                .isPresent();
+        history.add(kind, host, spec, () -> !isFenced && (runs.getAsBoolean() || spec.equals(domains.stored.get(vm))));
         domains.changed();
     }
 

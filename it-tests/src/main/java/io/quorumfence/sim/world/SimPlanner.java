@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** One coordinator process with the production planner and gate. It does for the planner what RecoveryLoop does. */
 public final class SimPlanner {
@@ -225,6 +226,11 @@ public final class SimPlanner {
 
     boolean isAlive() {
         return isAlive;
+    }
+
+    boolean isCutOffFrom(SimHost host) {
+        return IntStream.range(0, cell.faults.planes())
+                .allMatch(plane -> cell.faults.isCut(plane, gate.place, host.index));
     }
 
     CellView view() {
