@@ -39,8 +39,36 @@ final class BlackoutMutants {
                         List.of()),
                 rerun("edit-is-a-rerun", "true", "restart-then-edit"),
                 Mutant.of("rerun-hides-unheard-edit", "recovery")
-                        .shared("Catalog.java", "mayHaveRerunOlder(vm, lastRun(vm)))", "Optional.empty())")
-                        .shownBy("restart-without-edit"));
+                        .shared("Catalog.java", "mayHaveRerunOlder(vm, reached))", "Optional.empty())")
+                        .shownBy("restart-without-edit"),
+                stranded(
+                        "planner-misses-agents-doubt",
+                        "stranded-restart",
+                        new Mutant.Edit(PLANNER, "Holds.java", "this::reachedByAgents", "catalog::reached")),
+                stranded(
+                        "stop-ends-third-hosts-hold",
+                        "stranded-run-stopped",
+                        new Mutant.Edit(
+                                RECOVERY,
+                                "HostCatalog.java",
+                                "Stream.concat(Stream.of(version.home()), peers.stream())",
+                                "Stream.of(version.home())")),
+                stranded(
+                        "awaited-host-removes-its-definition",
+                        "stranded-change-stopped",
+                        new Mutant.Edit(
+                                RECOVERY,
+                                "DefinitionJudge.java",
+                                "!catalog.copies().awaitingThisHost(vm).isEmpty()",
+                                "false")),
+                stranded(
+                        "awaited-host-keeps-the-hold",
+                        "stranded-restart-stopped",
+                        new Mutant.Edit(RECOVERY, "StoppedVms.java", "hasNothing || ", "")));
+    }
+
+    private static Mutant stranded(String name, String script, Mutant.Edit edit) {
+        return new Mutant(name, "recovery", script, 0, List.of(edit), "", List.of());
     }
 
     private static Mutant rerun(String name, String always, String script) {

@@ -107,6 +107,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 FailoverStepAttacks.all(),
                 RebootAttacks.all(),
                 AwayAttacks.all(),
+                StrandedAttacks.all(),
                 FirmwareAttacks.all(),
                 LeftImageAttacks.all(),
                 DirectPermitAttacks.all(),

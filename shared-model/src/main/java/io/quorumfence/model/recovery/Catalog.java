@@ -617,7 +617,7 @@ public final class Catalog {
         if (change != null && !has(change)) {
             return Optional.of(change.by());
         }
-        return mayHaveOmitted(vm, this::reached).or(() -> mayHaveRerunOlder(vm, lastRun(vm)));
+        return mayHaveOmitted(vm, this::reached);
     }
 
     /**
@@ -632,7 +632,8 @@ public final class Catalog {
         return omitted.since(0).stream()
                 .filter(gap -> gap.stamp() > reached.applyAsLong(gap.host()) && gap.stamp() > known)
                 .map(Progress::host)
-                .findFirst();
+                .findFirst()
+                .or(() -> mayHaveRerunOlder(vm, reached));
     }
 
     /** The change of a stopped VM is in its author's copy, whose version then exceeds the change's stamp. */
@@ -663,7 +664,8 @@ public final class Catalog {
     }
 
     /** A host that never heard of the VM's last change may have restarted the VM without it. */
-    private Optional<HostId> mayHaveRerunOlder(VmId vm, long run) {
+    private Optional<HostId> mayHaveRerunOlder(VmId vm, ToLongFunction<HostId> reached) {
+        long run = lastRun(vm);
         boolean isShared = announced
                 .find(vm)
                 .filter(change ->
@@ -671,14 +673,14 @@ public final class Catalog {
                 .isPresent();
         return isShared || run == 0
                 ? Optional.empty()
-                : unheardReruns()
+                : unheardReruns(reached)
                         .filter(one -> one.rerunUpTo() > run)
                         .map(Spread::host)
                         .findFirst();
     }
 
-    private Stream<Spread> unheardReruns() {
-        return spread.since(0).stream().filter(one -> one.rerunUpTo() > reached(one.host()));
+    private Stream<Spread> unheardReruns(ToLongFunction<HostId> reached) {
+        return spread.since(0).stream().filter(one -> one.rerunUpTo() > reached.applyAsLong(one.host()));
     }
 
     private Spread spread(HostId host) {
@@ -721,7 +723,7 @@ public final class Catalog {
                         lives.find(vm).map(Lifetime::stamp).stream(),
                         forgotten.since(0).stream().map(Progress::stamp),
                         omitted.since(0).stream().map(Progress::stamp),
-                        unheardReruns().map(Spread::rerunUpTo))
+                        unheardReruns(this::reached).map(Spread::rerunUpTo))
                 .flatMap(Function.identity())
                 .reduce(0L, Math::max);
     }

@@ -58,10 +58,19 @@ public record Machine(
         public static final String OVERLAY = "newer-overlay";
         public static final String UNDEFINED = "definition-gone";
 
+        private static final String BEFORE_HOST = "the heartbeat of ";
+        private static final String AFTER_HOST = " shows a change that has not reached the other hosts";
+
         /** The hold of an entry that lacks a change of this host. */
         public static Hold missedFrom(HostId host) {
-            return new Hold(
-                    BEHIND, "the heartbeat of " + host + " shows a change that has not reached the other hosts");
+            return new Hold(BEHIND, BEFORE_HOST + host + AFTER_HOST);
+        }
+
+        /** The inverse of {@link #missedFrom}. */
+        public Optional<HostId> missedHost() {
+            return why.startsWith(BEFORE_HOST) && why.endsWith(AFTER_HOST)
+                    ? Optional.of(new HostId(why.substring(BEFORE_HOST.length(), why.length() - AFTER_HOST.length())))
+                    : Optional.empty();
         }
 
         /** The hold of an entry whose VM the stand-in of this host has reported. */

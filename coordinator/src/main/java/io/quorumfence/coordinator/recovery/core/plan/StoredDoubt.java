@@ -59,7 +59,7 @@ public record StoredDoubt(String code, String reason, String nextStep) {
                 "Its definition may be out of date: " + Phrases.ended(hold.why()),
                 Remedies.filled(
                         remedy(hold),
-                        catalog.isBehind(vm).orElse(copy.host()),
+                        catalog.isBehind(vm).or(hold::missedHost).orElse(copy.host()),
                         List.of(new VmRef(vm.toString(), copy.profile().name()))));
     }
 

@@ -264,15 +264,16 @@ public final class HostCatalog {
                                         .anyMatch(mark -> mark.vm().equals(vm) && mark.stamp() > savedUpTo)));
     }
 
-    /** The other host whose version is held because its last change is missing. Only that host can lift the hold. */
+    /** The other host for whose missing last change a version is held. Only that host can lift the hold. */
     public Optional<HostId> missedElsewhere(VmId vm) {
         Stream<Machine> versions = catalog.isStopped(vm)
                 ? catalog.latestCopies(vm).stream().map(StoredVm.Copy::machine)
                 : catalog.vm(vm).map(VmEntry::machine).stream();
-        return versions.filter(version -> !version.home().equals(self))
-                .filter(version -> Machine.Hold.missedFrom(version.home()).equals(version.hold())
-                        || Machine.Hold.changedOn(version.home()).equals(version.hold()))
-                .map(Machine::home)
+        return versions.filter(version -> version.isHeldFor(Machine.Hold.BEHIND))
+                .flatMap(version -> Stream.concat(Stream.of(version.home()), peers.stream())
+                        .filter(host -> Machine.Hold.missedFrom(host).equals(version.hold())
+                                || Machine.Hold.changedOn(host).equals(version.hold())))
+                .filter(host -> !host.equals(self))
                 .findFirst();
     }
 

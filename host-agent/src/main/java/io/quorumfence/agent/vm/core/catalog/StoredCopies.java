@@ -99,6 +99,16 @@ public final class StoredCopies {
         return catalog.latestCopies(vm).stream().anyMatch(copy -> copy.host().equals(self));
     }
 
+    /** The other hosts' copies of a VM that was stopped while they may have lacked a change by this host. */
+    public List<Copy> awaitingThisHost(VmId vm) {
+        return catalog.stored(vm).copies().stream()
+                .filter(copy -> copy.machine().isHeldFor(Machine.Hold.BEHIND)
+                        && Machine.Hold.missedFrom(self).equals(copy.machine().hold()))
+                .filter(copy ->
+                        !copy.host().equals(self) && catalog.usableCopies(vm).contains(copy))
+                .toList();
+    }
+
     public Stream<Bundle.Stored> export(VmId vm) {
         return catalog.stored(vm).copies().stream()
                 .map(copy -> new Bundle.Stored(vm, copy, definition(vm, copy).orElse(null)));

@@ -120,7 +120,8 @@ public final class DefinitionJudge {
         if (isDisplaced(copy)) {
             return Optional.of("an operator has moved the VM to another host, or has discarded it");
         }
-        if (catalog.copies().isLatestHere(vm)) {
+        if (catalog.copies().isLatestHere(vm)
+                || !catalog.copies().awaitingThisHost(vm).isEmpty()) {
             return Optional.empty();
         }
         VmEntry entry = catalog.entries().vm(vm).orElse(null);

@@ -110,6 +110,22 @@ public final class StoppedVms {
                 entries.vm(vm).ifPresent(entry -> publishAsItRan(entry, stored));
             }
         }
+        entries.living().stream()
+                .filter(vm -> !copies.awaitingThisHost(vm).isEmpty())
+                .toList()
+                .forEach(vm -> handHoldsBack(vm, scan, jobs));
+    }
+
+    /**
+     * Once this host has published what it has of the VM, only each copy's own host is still awaited. The hold for this
+     * one may have replaced another, such as that for a block job.
+     */
+    private void handHoldsBack(VmId vm, Scan scan, Jobs jobs) {
+        boolean hasNothing = !scan.stored().containsKey(vm) && !scan.active().containsKey(vm);
+        if ((hasNothing || copies.own(vm).isPresent()) && !catalog.hasLostChanges() && !jobs.hasOvertaken(vm, scan)) {
+            copies.awaitingThisHost(vm)
+                    .forEach(copy -> copies.holdForItsHost(vm, copy, Machine.Hold.missedFrom(copy.host())));
+        }
     }
 
     /** A definition that the VM's last run has passed over counts only if it equals the latest one. */
@@ -122,6 +138,7 @@ public final class StoppedVms {
         if (entry == null
                 || entry.home().equals(self)
                 || copies.own(vm).isPresent()
+                || !copies.awaitingThisHost(vm).isEmpty()
                 || (entry.isTransient() && !namesLocalDisk(stored, entry))) {
             return true;
         }
