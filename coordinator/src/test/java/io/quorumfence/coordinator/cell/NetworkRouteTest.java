@@ -93,8 +93,11 @@ class NetworkRouteTest {
         NetworkRoute impatient = new NetworkRoute(vertx, List.of("a", "b"), 1);
         Promise<String> read = Promise.promise();
         vertx.runOnContext(now -> impatient
-                .read(address ->
-                        address.equals("a") ? Promise.<String>promise().future() : Future.succeededFuture(address))
+                .read(
+                        address -> address.equals("a")
+                                ? Promise.<String>promise().future()
+                                : Future.succeededFuture(address),
+                        0)
                 .onComplete(read));
         assertThat(Waits.on(read.future())).isEqualTo("b");
     }
