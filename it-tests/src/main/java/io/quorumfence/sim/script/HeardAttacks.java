@@ -60,7 +60,8 @@ final class HeardAttacks {
 
     private static boolean knowsClaims(SimHost host) {
         return !CoreView.of(Objects.requireNonNull(host.agent.state()))
-                .record()
+                .known()
+                .orElseThrow()
                 .claims()
                 .isEmpty();
     }

@@ -181,7 +181,8 @@ public class SimCellTest {
         cell.run(10_000);
         assertThat(CoreView.of(cell.agent(H1)).own().isJoined()).isTrue();
         assertThat(CoreView.of(cell.agent(H2))
-                        .record()
+                        .known()
+                        .orElseThrow()
                         .host(H1)
                         .orElseThrow()
                         .incarnation()
