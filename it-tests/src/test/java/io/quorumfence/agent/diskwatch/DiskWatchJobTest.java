@@ -42,8 +42,8 @@ class DiskWatchJobTest {
         cell.powerOnAll();
         cell.run(10_000);
         AgentState state = Objects.requireNonNull(cell.host(0).agent.state());
-        long nowNs = cell.host(0).nowNs();
-        DiskFacts facts = DiskFacts.of(CoreView.of(state), Verdicts.of(state, nowNs), nowNs);
+        long seenNs = cell.host(0).nowNs();
+        DiskFacts facts = DiskFacts.of(CoreView.of(state), Verdicts.of(state, seenNs), seenNs);
         Supplier<DiskView> view = () -> {
             if (hangs) {
                 repair.join();
