@@ -127,7 +127,7 @@ final class DefinitionMutants {
                 agent(
                                 "hook-ignores-reports",
                                 "HostCatalog",
-                                "Machine.Hold.changedOn(version.home()).equals(version.hold())",
+                                "Machine.Hold.changedOn(host).equals(version.hold())",
                                 "false")
                         .shownBy("away-spare-started"),
                 agent("late-entry-lifts-hold", "Feeds", "core.away.holdAgain();", "")
