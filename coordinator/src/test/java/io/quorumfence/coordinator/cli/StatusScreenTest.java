@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +125,7 @@ class StatusScreenTest {
         CellView view =
                 CellView.of(new CellState(CELL, agents, Map.of(), false, false, 0, Map.of()), GatePolicy.standard(), 0);
         return StatusScreen.of(
-                new CellConditions()
+                new CellConditions(TimeUnit.NANOSECONDS::toMillis)
                         .next(view, Optional.empty(), Risks.NONE, new CoordinatorCensus(List.of()), List.of())
                         .status(),
                 false);

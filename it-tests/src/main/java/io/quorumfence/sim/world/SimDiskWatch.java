@@ -9,7 +9,10 @@ import io.quorumfence.agent.diskwatch.core.DiskSettings;
 import io.quorumfence.agent.diskwatch.core.DiskView;
 import io.quorumfence.agent.diskwatch.core.MemoryView;
 import io.quorumfence.agent.diskwatch.core.RunningVm;
+import io.quorumfence.agent.fencing.core.AgentState;
+import io.quorumfence.agent.fencing.core.CoreView;
 import io.quorumfence.agent.fencing.core.DiskFacts;
+import io.quorumfence.agent.fencing.core.Verdicts;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
@@ -57,7 +60,8 @@ final class SimDiskWatch {
     }
 
     private DiskFacts facts() {
-        return DiskFacts.of(Objects.requireNonNull(host.agent.state()), host.nowNs());
+        AgentState state = Objects.requireNonNull(host.agent.state());
+        return DiskFacts.of(CoreView.of(state), Verdicts.of(state, host.nowNs()), host.nowNs());
     }
 
     private void tick() {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -49,7 +50,7 @@ public final class SimReboot {
     private final SimCell cell;
     private final SimRecovery recovery;
     private final SimPlanner coordinator;
-    private final CellConditions conditions = new CellConditions();
+    private final CellConditions conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
     private final Map<SimHost, Stored> stored = new HashMap<>();
     private int interruptions;
     private int running;

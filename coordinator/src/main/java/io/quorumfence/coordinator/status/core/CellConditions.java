@@ -43,7 +43,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -74,10 +73,6 @@ public final class CellConditions {
     private final Inputs inputs = new Inputs();
     private Inputs.Stamp derived = Inputs.Stamp.NONE;
     private Map<VmId, VmCondition> vms = Map.of();
-
-    public CellConditions() {
-        this(TimeUnit.NANOSECONDS::toMillis);
-    }
 
     /** @param wallMs converts the time of a view */
     public CellConditions(LongUnaryOperator wallMs) {

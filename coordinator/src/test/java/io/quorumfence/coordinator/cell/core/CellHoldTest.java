@@ -14,6 +14,7 @@ import io.quorumfence.model.ClaimStage;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** What operators and callers of the gate are told about a hold. */
@@ -22,7 +23,7 @@ class CellHoldTest {
 
     private CellStatus status() {
         bench.passMs(4_000).statuses();
-        return new CellConditions()
+        return new CellConditions(TimeUnit.NANOSECONDS::toMillis)
                 .next(bench.view(), Optional.empty(), Risks.NONE, new CoordinatorCensus(List.of()), List.of())
                 .status();
     }

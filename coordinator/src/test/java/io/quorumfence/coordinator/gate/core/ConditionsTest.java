@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 /** The one condition of each host and VM in a cell without recovery, and where its alerts are filed. */
 class ConditionsTest {
     private final GateBench bench = new GateBench();
-    private final CellConditions conditions = new CellConditions();
+    private final CellConditions conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
 
     private CellPicture picture() {
         bench.passMs(4_000).statuses();

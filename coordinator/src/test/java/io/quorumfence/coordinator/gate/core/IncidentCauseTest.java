@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** An incident names why its host went down, and advises accordingly. */
@@ -27,7 +28,7 @@ class IncidentCauseTest {
     private static final String ORDERED = "h1 was reset on the order of ann (cable: two)";
 
     private final GateBench bench = new GateBench();
-    private CellConditions conditions = new CellConditions();
+    private CellConditions conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
 
     private CellPicture picture() {
         bench.passMs(4_000).statuses();
@@ -165,7 +166,7 @@ class IncidentCauseTest {
         List<Event> history = history();
         history.removeIf(event -> !CellConditions.RECALLED.contains(event.kind()));
         bench.h2.causes = List.of();
-        conditions = new CellConditions();
+        conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
         assertThat(incident().title()).isEqualTo("h1 failed");
 
         conditions.recall(history);

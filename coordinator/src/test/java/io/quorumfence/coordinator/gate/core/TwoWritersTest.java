@@ -20,6 +20,7 @@ import io.quorumfence.model.recovery.VmProfile;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** When the status says that a disk has two writers. */
 class TwoWritersTest {
     private final GateBench bench = new GateBench();
-    private final CellConditions conditions = new CellConditions();
+    private final CellConditions conditions = new CellConditions(TimeUnit.NANOSECONDS::toMillis);
     private final Planner planner = new Planner(
             new CellId("lab1"), RecoverySettings.standard(RecoverySettings.Mode.MANUAL), "p", GatePolicy.standard());
     private Optional<Planner> recovery = Optional.empty();

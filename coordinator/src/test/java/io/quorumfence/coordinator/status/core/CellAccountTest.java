@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -118,7 +119,7 @@ public class CellAccountTest {
 
     @Test
     void aCellThatWouldNotRecoverIsNotHealthy() {
-        CellStatus status = new CellConditions()
+        CellStatus status = new CellConditions(TimeUnit.NANOSECONDS::toMillis)
                 .next(view(), Optional.empty(), Risks.of(0, List.of()), new CoordinatorCensus(List.of()), List.of())
                 .status();
         assertThat(status.verdict()).isEqualTo(Health.DEGRADED);
@@ -182,7 +183,7 @@ public class CellAccountTest {
     }
 
     public static CellPicture of(CellView view) {
-        return new CellConditions()
+        return new CellConditions(TimeUnit.NANOSECONDS::toMillis)
                 .next(view, Optional.empty(), Risks.NONE, new CoordinatorCensus(List.of()), List.of());
     }
 }
