@@ -228,7 +228,8 @@ public final class CellConditions {
         inputs.observe(List.of(VmConditions.inputs(view, recovery), inCloud, shown, incidents), view.nowNs());
         if (!inputs.isCurrent(derived) || incidents > 0 || !runs.isSettled()) {
             derived = inputs.stamp();
-            vms = new VmConditions(view, recovery, inCloud, names, reasons, shown).all(tracker.vmsByHost());
+            vms = new VmConditions(view, recovery, inCloud, names, reasons, shown)
+                    .all(tracker.vmsByHost(), tracker.awaitedVms());
             tracker.close(view, vms);
             runs.next(view, recovery, vms, wallMs.applyAsLong(view.nowNs()));
         }

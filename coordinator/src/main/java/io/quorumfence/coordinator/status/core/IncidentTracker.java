@@ -290,6 +290,16 @@ final class IncidentTracker {
         return open.values().stream().collect(Collectors.toMap(one -> one.host, one -> one.vms));
     }
 
+    /** The VMs that have not run since their host failed, with that host. */
+    Map<VmId, HostId> awaitedVms() {
+        Map<VmId, HostId> awaited = new HashMap<>();
+        open.values()
+                .forEach(one -> one.vms.stream()
+                        .filter(vm -> !one.record.hasRunAgain(vm.toString()))
+                        .forEach(vm -> awaited.put(vm, one.host)));
+        return awaited;
+    }
+
     /** Newest first. */
     List<Open> all() {
         return open.values().stream()

@@ -77,6 +77,7 @@ public final class VmConditions {
     private final Map<VmId, HostAssessment> onUnfenced = new HashMap<>();
 
     private Set<HostId> failed = Set.of();
+    private Map<VmId, HostId> awaited = Map.of();
 
     VmConditions(
             CellView view,
@@ -158,9 +159,13 @@ public final class VmConditions {
                 .orElse(List.of());
     }
 
-    /** @param lost the VMs that each failed host had */
-    Map<VmId, VmCondition> all(Map<HostId, Set<VmId>> lost) {
+    /**
+     * @param lost the VMs that each failed host had
+     * @param notRunSince those that have not run since, with that host
+     */
+    Map<VmId, VmCondition> all(Map<HostId, Set<VmId>> lost, Map<VmId, HostId> notRunSince) {
         failed = lost.keySet();
+        awaited = notRunSince;
         view.assessments().stream()
                 .filter(host -> host.state() == HostState.SUSPECTED || host.state() == HostState.FENCING)
                 .forEach(host -> inHeartbeats(host).forEach(vm -> onUnfenced.put(vm, host)));
@@ -192,6 +197,7 @@ public final class VmConditions {
                 remember(host, vms, places);
             }
         });
+        view.assessments().forEach(host -> remember(host.host(), withoutStorage(host), places));
         inCloud.values().stream()
                 .filter(vm -> vm.isAwaited() && view.hosts().contains(vm.host()))
                 .forEach(vm -> places.putIfAbsent(vm.vm(), new Place(vm.host(), null, null)));
@@ -203,6 +209,14 @@ public final class VmConditions {
         Map<VmId, VmCondition> sorted = new LinkedHashMap<>();
         found.forEach(vm -> sorted.put(vm.getKey(), vm.getValue()));
         return sorted;
+    }
+
+    /** The agent stops such a VM. A cloud may notice that only minutes later, whereas recovery has it in its catalog. */
+    private Set<VmId> withoutStorage(HostAssessment host) {
+        return host.own()
+                .filter(any -> recovery.isEmpty() && host.answers())
+                .map(AgentStatus::vmsWithoutStorage)
+                .orElse(Set.of());
     }
 
     private static Place both(Place first, Place second) {
@@ -251,6 +265,7 @@ public final class VmConditions {
         }
         boolean hasEnded = host.proof().isPresent()
                 || host.hasEnded()
+                || withoutStorage(host).contains(vm)
                 // A restore of the host has lost the entry, so only the planner knows of this run.
                 || (entry.isEmpty() && status != null && staysDown(status) && host.answers())
                 || entry.filter(known -> known.state() != VmEntry.State.RUNNING || hasRebooted(known))
@@ -307,6 +322,11 @@ public final class VmConditions {
         }
         if (GUEST_RUNS.contains(libvirtState)) {
             return condition(vm, VmState.RUNNING, place.host(), null, why);
+        }
+        HostId lostWith = awaited.getOrDefault(VmId.of(vm.vm()), place.host());
+        if (recovery.isEmpty() && !lostWith.equals(place.host())) {
+            // libvirt lists a VM as paused until a cloud's start has ended.
+            return condition(vm, VmState.RESTARTING, lostWith, place.host(), why);
         }
         boolean isExplained = !why.code().isEmpty() && !VmStatus.isAboutRisk(why.code());
         return condition(

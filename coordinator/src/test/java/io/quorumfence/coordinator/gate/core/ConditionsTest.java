@@ -83,7 +83,33 @@ class ConditionsTest {
                 .containsExactly(VmState.RESTARTING, "h2");
 
         bench.h2.vms.add(GateBench.VM);
+        bench.h2.vmState = "paused";
+        assertThat(picture().status().summary().get(0)).endsWith("is fenced. 1 VM is restarting.");
+        assertThat(picture().status().verdict()).isEqualTo(Health.CRITICAL);
+
+        bench.h2.vmState = "running";
         assertThat(picture().status().summary().get(0)).endsWith("is fenced. 1 VM moved.");
+
+        bench.h2.vmState = "paused";
+        assertThat(vm(picture()).state()).as("its owner paused it on h2").isEqualTo(VmState.PAUSED);
+
+        bench.h2.vmState = "running";
+        picture();
+        bench.h2.vms.clear();
+        assertThat(picture().vms()).as("its owner stopped it on h2").isEmpty();
+    }
+
+    @Test
+    void aVmThatItsAgentStoppedForItsDiskIsDownUntilTheCloudRestartsIt() {
+        picture();
+        raise(bench.h1, "vms-without-storage", "It was stopped here", bench.h1, GateBench.VM);
+        bench.h1.vms.clear();
+        assertThat(picture().status().summary()).anyMatch(line -> line.contains("1 VM is down"));
+
+        bench.h2.vms.add(GateBench.VM);
+        assertThat(vm(picture()))
+                .extracting(VmCondition::state, VmCondition::host)
+                .containsExactly(VmState.RUNNING, "h2");
 
         bench.h2.vms.clear();
         assertThat(picture().vms()).as("its owner stopped it on h2").isEmpty();
