@@ -59,7 +59,7 @@ final class StatusScreen {
                 .forEach(screen.lines::add);
         if (!cell.recovery().equals("restart")) {
             screen.lines.add("Recovery is " + cell.recovery()
-                    + ": only your cloud or an operator restarts a failed host's VMs.");
+                    + ": your cloud or an operator starts a failed host's VMs, which takes further time.");
         }
         Stream.ofNullable(cell.coordinators()).map(StatusScreen::coordinators).forEach(screen.lines::add);
         return screen.lines;

@@ -153,7 +153,8 @@ class StatusScreenTest {
                         "HEALTHY  cell big: All 64 hosts are up. 5000 VMs are running.",
                         "",
                         "The cell survives 63 more host failures in turn, or 32 at once. A failover takes about 28 s.",
-                        "Recovery is off: only your cloud or an operator restarts a failed host's VMs.");
+                        "Recovery is off: your cloud or an operator starts a failed host's VMs, which takes further"
+                                + " time.");
     }
 
     @Test
