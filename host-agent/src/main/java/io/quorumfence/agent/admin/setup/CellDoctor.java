@@ -29,7 +29,7 @@ public record CellDoctor(CellFile cell, RemoteShell shell) {
                         "add it to hosts")));
         List<CellFile.Host> coordinators =
                 ClientSetup.withExistingCoordinators(cell, shell).coordinators();
-        coordinators.forEach(host -> findings.addAll(CloudStackFindings.of(cell, host, shell)));
+        findings.addAll(CloudStackFindings.of(cell, coordinators, shell));
         findings.addAll(MigrationFindings.of(cell, coordinators, shell));
         reports.add(new HostReport("cell " + cell.cell(), findings, Map.of()));
         return reports;

@@ -2,11 +2,15 @@ package io.quorumfence.agent.admin.setup;
 
 import io.quorumfence.agent.admin.doctor.Finding;
 import io.quorumfence.agent.host.StartException;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.Phrases;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Has a coordinator check its CloudStack for {@code qf doctor}, because only coordinators have the API keys. */
 final class CloudStackFindings {
@@ -19,17 +23,30 @@ final class CloudStackFindings {
 
     private CloudStackFindings() {}
 
+    /** Each finding once, with the coordinators that report it. */
+    static List<Finding> of(CellFile cell, List<CellFile.Host> coordinators, RemoteShell shell) {
+        Map<Finding, List<HostId>> reporters = new LinkedHashMap<>();
+        for (CellFile.Host coordinator : coordinators) {
+            ask(cell, coordinator, shell)
+                    .forEach(found -> reporters
+                            .computeIfAbsent(found, any -> new ArrayList<>())
+                            .add(coordinator.id()));
+        }
+        List<Finding> findings = new ArrayList<>();
+        reporters.forEach((found, hosts) -> findings.add(
+                new Finding(found.level(), found.check(), Phrases.list(hosts) + ": " + found.text(), found.remedy())));
+        return findings;
+    }
+
     /** None if the coordinator's file has no such section. */
-    static List<Finding> of(CellFile cell, CellFile.Host coordinator, RemoteShell shell) {
+    private static List<Finding> ask(CellFile cell, CellFile.Host coordinator, RemoteShell shell) {
         try {
             String page = shell.run(coordinator, CHECK);
             List<Finding> findings = new ArrayList<>();
             for (Object one : page.isBlank() ? new JsonArray() : new JsonObject(page).getJsonArray("cells")) {
                 if (one instanceof JsonObject checked && cell.cell().value().equals(checked.getString("cell"))) {
                     for (Object entry : checked.getJsonArray("findings")) {
-                        Finding found = ((JsonObject) entry).mapTo(Finding.class);
-                        findings.add(new Finding(
-                                found.level(), found.check(), coordinator.id() + ": " + found.text(), found.remedy()));
+                        findings.add(((JsonObject) entry).mapTo(Finding.class));
                     }
                 }
             }

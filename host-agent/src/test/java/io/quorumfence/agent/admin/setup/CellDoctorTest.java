@@ -13,7 +13,7 @@ class CellDoctorTest {
     private static final CellFile CELL = FakeCell.parse("cell.yaml", """
             cell: c1
             hosts: [{host: h1, address: 127.0.0.1}, {host: h2, address: 127.0.0.2}]
-            coordinators: [h2]
+            coordinators: [h1, h2]
             storages: [/srv/q]
             """);
 
@@ -29,14 +29,14 @@ class CellDoctorTest {
     }
 
     @Test
-    void showsTheCloudStackChecksOfThisCellOnly() {
+    void showsEachCloudStackCheckOfThisCellOnce() {
         String page = """
                 {"cells": [
                   {"cell": "c0", "findings": [{"level": "OK", "check": "cloudstack-api", "text": "a", "remedy": ""}]},
                   {"cell": "c1", "findings": [{"level": "FAIL", "check": "cloudstack-api", "text": "b", "remedy": "c"}]}
                 ]}
                 """;
-        assertThat(cloudStackFindings(() -> page)).containsExactly(Finding.fail("cloudstack-api", "h2: b", "c"));
+        assertThat(cloudStackFindings(() -> page)).containsExactly(Finding.fail("cloudstack-api", "h1 and h2: b", "c"));
     }
 
     @Test
@@ -50,6 +50,6 @@ class CellDoctorTest {
                     throw StartException.unavailable("h2: nobody answers");
                 }))
                 .extracting(Finding::level)
-                .containsExactly(Finding.Level.WARN);
+                .containsExactly(Finding.Level.WARN, Finding.Level.WARN);
     }
 }
