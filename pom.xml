@@ -480,24 +480,6 @@
       </properties>
     </profile>
     <profile>
-      <!-- ./qf test, quick tier: decisions, formats and configuration. None of these needs root or the lab. -->
-      <id>quick-tier</id>
-      <activation>
-        <property>
-          <name>qf.test.tier</name>
-          <value>quick</value>
-        </property>
-      </activation>
-      <properties>
-        <excludedGroups>extended</excludedGroups>
-        <test>
-          **/core/**/*Test, **/core/**/*Properties, **/config/*Test, **/model/**/*Test, **/quorum/*Test,
-          **/quorum/*Properties, io/quorumfence/record/*Test, **/wire/**/*Test, **/wire/*Properties, **/yaml/*Test,
-          **/check/*Test, **/sim/world/*Test, AttacksTest, MutantsTest#everyMutantApplies, ManualLawTest
-        </test>
-      </properties>
-    </profile>
-    <profile>
       <!-- On unless -Dquick is given: the checks that a fast development build leaves out. -->
       <id>checks</id>
       <activation>
