@@ -211,7 +211,7 @@ public final class VmConditions {
         return sorted;
     }
 
-    /** The agent stops such a VM. A cloud may notice that only minutes later, whereas recovery has it in its catalog. */
+    /** The agent stops such a VM. Recovery has that in its catalog, but a cloud may notice it only minutes later. */
     private Set<VmId> withoutStorage(HostAssessment host) {
         return host.own()
                 .filter(any -> recovery.isEmpty() && host.answers())
