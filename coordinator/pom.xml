@@ -46,12 +46,12 @@
     <dependency>
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-core</artifactId>
-      <version>8.21.0</version>
+      <version>8.24.0</version>
     </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>
-      <version>5.0.0</version>
+      <version>6.0.0</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>

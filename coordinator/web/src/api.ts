@@ -127,7 +127,7 @@ export function usePolled<T>(cell: Cell, path: string, query: Query = {}): Loade
 /** Lists the VMs of the named host, or of all for "*". The last answer stays while another host's is loading. */
 export function useUsage(cell: Cell, vms?: string): Loaded<HostLoad[]> {
     const { data, error } = usePolled<UsageReport>(cell, "v1/usage", { vms });
-    const last = useRef<HostLoad[]>();
+    const last = useRef<HostLoad[] | undefined>(undefined);
     if (data || error) last.current = data?.cells[0]?.hosts;
     return { data: last.current, error };
 }

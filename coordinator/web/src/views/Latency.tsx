@@ -44,7 +44,7 @@ function options(storages: string[], width: number): uPlot.Options {
 
 export function Latency({ cell: { latency, hosts } }: { cell: Cell }) {
     const box = useRef<HTMLDivElement>(null);
-    const plot = useRef<uPlot>();
+    const plot = useRef<uPlot>(null);
     const storages = [...new Set(latency.flatMap((sample) => Object.keys(sample.ms)))].sort();
     useEffect(() => {
         const element = box.current;

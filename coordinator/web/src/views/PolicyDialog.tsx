@@ -195,8 +195,7 @@ function TextBox({
     return (
         <input
             id={id}
-            {...range}
-            type={range ? "number" : "text"}
+            {...(range ? { ...range, type: "number" } : { type: "text" })}
             defaultValue={String(first ?? "")}
             placeholder={value === undefined ? DIFFERS : undefined}
             required={value !== undefined}
