@@ -113,7 +113,7 @@ natives() { # [SYSROOT]
   # Both commands rewrite an existing file in place, which keeps the second name of qf-hook.
   cp "$from"/qf-* "$root/usr/libexec/quorumfence"
   for program in "$from"/qf-*; do
-    [[ $program = */qf-drbd-demote ]] || strip "$root/usr/libexec/quorumfence/${program##*/}"
+    [[ $program = */qf-@(drbd-demote|ipmitool) ]] || strip "$root/usr/libexec/quorumfence/${program##*/}"
   done
 }
 

@@ -39,7 +39,7 @@ FENCE_SHELL = fence_shell.c descriptors.c words.c
 HEADERS = $(wildcard *.h)
 
 PROGRAMS = $(OUT)/qf-lane $(OUT)/qf-keeper $(OUT)/qf-fence-helper $(OUT)/qf-fence-shell $(OUT)/qf-hook $(OUT)/qf-power \
-	$(OUT)/qf-stand-in $(OUT)/qf-freeze $(OUT)/qf-disconnect $(OUT)/qf-drbd-demote
+	$(OUT)/qf-stand-in $(OUT)/qf-freeze $(OUT)/qf-disconnect $(OUT)/qf-drbd-demote $(OUT)/qf-ipmitool
 # For the simulator; no package has it.
 CORE_LIBRARY = $(OUT)/libstand-in-core.so
 
@@ -88,6 +88,9 @@ $(OUT)/qf-hook: $(HOOK) $(HEADERS) Makefile
 	$(program)
 
 $(OUT)/qf-drbd-demote: drbd_demote.sh
+	install -D -m 755 $< $@
+
+$(OUT)/qf-ipmitool: ipmitool.sh
 	install -D -m 755 $< $@
 
 clean:

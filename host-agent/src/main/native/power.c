@@ -1,9 +1,10 @@
 /* qf-power: asks one fence device, and is there until nothing of that is left.
  *
- *   qf-power --lock FILE --not-after NS --deadline NS -- /absolute/fence-agent
+ *   qf-power --lock FILE --not-after NS --deadline NS [--ipmitool] -- /absolute/fence-agent
  *   qf-power --lock FILE --free
  *
  * The fence agent's request comes on standard input and goes to it untouched; nothing secret is ever in an argument.
+ * With --ipmitool, the first line is the password for qf-ipmitool, and the agent keeps the working directory.
  * What the agent prints is not read: some print their parameters. One line on standard output says how it ended. */
 #include <errno.h>
 #include <fcntl.h>
@@ -22,6 +23,7 @@
 #include "words.h"
 
 #define PROGRAM "qf-power"
+#define PASSWORD_MAX 4096
 #define SLICE_NS (20 * QF_NS_PER_MS)
 
 struct plan {
@@ -30,6 +32,7 @@ struct plan {
     int64_t not_after;
     int64_t deadline;
     bool free_only;
+    bool ipmitool;
 };
 
 static int usage(const char *what) {
@@ -53,6 +56,8 @@ static bool read_plan(int argc, char **argv, struct plan *plan) {
             plan->lock = argv[++i];
         } else if (strcmp(argv[i], "--free") == 0) {
             plan->free_only = true;
+        } else if (strcmp(argv[i], "--ipmitool") == 0) {
+            plan->ipmitool = true;
         } else if (strcmp(argv[i], "--not-after") == 0 && take_time(next, &plan->not_after)) {
             i++;
         } else if (strcmp(argv[i], "--deadline") == 0 && take_time(next, &plan->deadline)) {
@@ -83,20 +88,34 @@ static int open_lock(const char *path, int how) {
     return fd;
 }
 
+/* Reads byte by byte, because the rest of the input is the agent's. */
+static bool append_line(char *text, size_t size) {
+    for (size_t at = strlen(text); at < size && read_whole(0, text + at, 1) == 1; at++) {
+        if (text[at] == '\n') {
+            text[at] = 0;
+            return true;
+        }
+    }
+    return false;
+}
+
 /* In the child. The clock is looked at as the last thing before the exec: whoever was paused on the way here, the
  * agent's JVM or this process, does not switch off by an old view of the record. */
 static void become(const struct plan *plan, int told) {
     char late = 'L';
     char broken = 'X';
     char *const arguments[] = {(char *)(uintptr_t)plan->agent, NULL};
-    char *const environment[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", NULL};
+    char password[sizeof "IPMI_PASSWORD=" + PASSWORD_MAX] = "IPMI_PASSWORD=";
+    char *const environment[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", plan->ipmitool ? password : NULL,
+                                 NULL};
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
     setpgid(0, 0);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     int nothing = open("/dev/null", O_WRONLY);
-    if (nothing < 0 || dup2(nothing, 1) < 0 || dup2(nothing, 2) < 0 || chdir("/") != 0) {
+    bool ready = plan->ipmitool ? append_line(password, sizeof password) : chdir("/") == 0;
+    if (!ready || nothing < 0 || dup2(nothing, 1) < 0 || dup2(nothing, 2) < 0) {
         (void)write_whole(told, &broken, 1);
         _exit(EXIT_UNAVAILABLE);
     }

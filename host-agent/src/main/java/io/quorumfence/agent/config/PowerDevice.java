@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -21,6 +22,9 @@ public record PowerDevice(
         String secretName,
         Optional<Path> secretFile,
         List<String> secretCommand) {
+    private static final Set<String> IPMILAN = Set.of(
+            "fence_ipmilan", "fence_ipmilanplus", "fence_idrac", "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_imm");
+
     public PowerDevice {
         parameters = java.util.Collections.unmodifiableMap(new TreeMap<>(parameters));
         secretCommand = List.copyOf(secretCommand);
@@ -41,6 +45,11 @@ public record PowerDevice(
     /** Equal for the devices whose failed logins count against one account. */
     public Object account() {
         return List.of(address(), parameters.getOrDefault("username", parameters.getOrDefault("login", "")));
+    }
+
+    /** Whether the fence agent is fence_ipmilan under one of its names. */
+    public boolean isIpmilan() {
+        return IPMILAN.contains(agent);
     }
 
     public boolean hasSecret() {

@@ -39,23 +39,14 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
             "fence_compute",
             "fence_evacuate");
 
-    /**
-     * They report the chassis power that the BMC measures, and are all fence_ipmilan under some name. fence_redfish
-     * reads the system's state, which a BMC may derive from software.
-     */
-    private static final Set<String> EXACT_STATUS = Set.of(
-            "fence_ipmilan", "fence_ipmilanplus", "fence_idrac", "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_imm");
-
     /** The section {@code power}, and whether the site has set its {@code flight}. */
     private record Devices(AgentConfig.Power power, boolean flightIsSet, boolean switchOn) {
         FenceLadder.Methods methods(HostId host, FenceLadder.Span shell, FenceLadder.Span powered) {
             List<List<PowerDevice>> levels = power.levels().getOrDefault(host, List.of());
+            // IPMI reports the chassis power that the BMC measures. A BMC may derive Redfish's state from software.
             boolean exact = !flightIsSet
                     && !levels.isEmpty()
-                    && levels.stream()
-                            .flatMap(List::stream)
-                            .map(PowerDevice::agent)
-                            .allMatch(EXACT_STATUS::contains);
+                    && levels.stream().flatMap(List::stream).allMatch(PowerDevice::isIpmilan);
             return new FenceLadder.Methods(!levels.isEmpty(), shell, powered, exact, switchOn);
         }
     }

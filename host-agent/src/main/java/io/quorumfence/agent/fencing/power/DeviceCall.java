@@ -11,10 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,18 +103,15 @@ final class DeviceCall {
         if (stopped) {
             throw new IOException("stopped");
         }
-        ProcessBuilder builder = new ProcessBuilder(
-                        spec.program().toString(),
-                        "--lock",
-                        lock.toString(),
-                        "--not-after",
-                        Long.toString(notAfterNs),
-                        "--deadline",
-                        Long.toString(deadlineNs),
-                        "--",
-                        agent.toString())
+        List<String> command = new ArrayList<>(List.of(spec.program().toString(), "--lock", lock.toString()));
+        command.addAll(List.of("--not-after", Long.toString(notAfterNs), "--deadline", Long.toString(deadlineNs)));
+        if (wrapsIpmitool()) {
+            command.add("--ipmitool");
+        }
+        command.addAll(List.of("--", agent.toString()));
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .directory(Path.of("/").toFile());
+                .directory(spec.program().toFile().getParentFile());
         builder.environment().clear();
         process = builder.start();
         return process;
@@ -131,10 +131,22 @@ final class DeviceCall {
         for (Map.Entry<String, String> one : device.parameters().entrySet()) {
             lines.append(one.getKey()).append('=').append(one.getValue()).append('\n');
         }
-        if (device.hasSecret()) {
+        if (wrapsIpmitool()) {
+            // Fence agents drop the quotes around a value, and split this path at spaces.
+            lines.insert(0, secret().stripTrailing().replaceFirst("^\"(.*)\"$", "$1") + "\n");
+            lines.append("ipmitool_path=./qf-ipmitool\n");
+        } else if (device.hasSecret()) {
             lines.append(device.secretName()).append('=').append(secret()).append('\n');
         }
         return lines.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Otherwise the fence agent would put the password in ipmitool's arguments. sudo would drop the environment. */
+    private boolean wrapsIpmitool() {
+        return device.isIpmilan()
+                && device.hasSecret()
+                && Set.of("password", "passwd").contains(device.secretName())
+                && Stream.of("ipmitool_path", "use_sudo", "sudo").noneMatch(device::has);
     }
 
     private String secret() throws SecretException {

@@ -15,8 +15,10 @@ import io.quorumfence.model.command.LocalCommand.RunPower;
 import io.quorumfence.model.observation.EffectObservation.PowerAnswered;
 import io.quorumfence.model.observation.EffectObservation.PowerChecked;
 import io.quorumfence.model.observation.Observation;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,9 +53,13 @@ class FenceIpmilanTest {
     }
 
     private PowerSpec spec(PowerDevice device) {
+        return spec(Path.of("/usr/sbin"), device);
+    }
+
+    private PowerSpec spec(Path agents, PowerDevice device) {
         return new PowerSpec(
                 Natives.program("qf-power"),
-                Path.of("/usr/sbin"),
+                agents,
                 directory,
                 Map.of(HOST, List.of(List.of(device))),
                 Duration.ofSeconds(60),
@@ -120,5 +126,36 @@ class FenceIpmilanTest {
 
         assertThat(ok.ok()).as(ok.detail()).isTrue();
         assertThat(bad.detail()).isEqualTo("fence_ipmilan has no parameter [ipp]");
+    }
+
+    /** A script notes ipmitool's arguments. It is the default of the fence agent, and the first on its path. */
+    @Test
+    void theSecretIsInNoArgument() throws Exception {
+        Path agents = Files.createDirectory(directory.resolve("agents"));
+        Path arguments = directory.resolve("arguments");
+        Path spy = script(
+                agents.resolve("ipmitool"), "echo \"$@\" >>'%s'; exec /usr/bin/ipmitool \"$@\"".formatted(arguments));
+        script(
+                agents.resolve("fence_ipmilan"),
+                "{ echo 'ipmitool_path=%s'; cat; } | PATH='%s':$PATH /usr/sbin/fence_ipmilan".formatted(spy, agents));
+
+        try (PowerFencer fencer = new PowerFencer(spec(agents, bmc.device()), clock, seen::add)) {
+            assertThat(ask(fencer, PowerAction.STATUS, 60_000).answer()).isEqualTo(PowerAnswer.ON);
+        }
+
+        assertThat(arguments).content().contains("chassis power status").doesNotContain("planted-word");
+    }
+
+    @Test
+    void aSecretMayStandInQuotesAsForEveryFenceAgent() throws Exception {
+        Files.writeString(directory.resolve("secret"), "\"planted-word\" \r\n");
+        try (PowerFencer fencer = new PowerFencer(spec(bmc.device()), clock, seen::add)) {
+            assertThat(ask(fencer, PowerAction.STATUS, 60_000).answer()).isEqualTo(PowerAnswer.ON);
+        }
+    }
+
+    private static Path script(Path file, String body) throws IOException {
+        Files.writeString(file, "#!/bin/sh\n" + body + "\n");
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 }
