@@ -1,6 +1,7 @@
 #include "freeze_netlink.h"
 
 #include <errno.h>
+#include <linux/xfrm.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -30,10 +31,10 @@ static bool receive(int fd, bool (*visit)(struct nlmsghdr *)) {
     }
 }
 
-static bool exchange(const struct nlmsghdr *request, bool (*visit)(struct nlmsghdr *)) {
-    int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+static bool exchange(int family, const struct nlmsghdr *request, bool (*visit)(struct nlmsghdr *)) {
+    int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, family);
     if (fd < 0)
-        return failed(errno);
+        return (family == NETLINK_XFRM && errno == EPROTONOSUPPORT) || failed(errno);
     bool done = send(fd, request, request->nlmsg_len, 0) < 0 ? failed(errno) : receive(fd, visit);
     (void)close(fd);
     return done;
@@ -44,13 +45,18 @@ bool netlink_each(uint16_t request, size_t head_bytes, bool (*visit)(struct nlms
         struct nlmsghdr header;
         char head[64];
     } dump = {.header = {(uint32_t)NLMSG_LENGTH(head_bytes), request, NLM_F_REQUEST | NLM_F_DUMP, 0, 0}};
-    return exchange(&dump.header, visit);
+    return exchange(NETLINK_ROUTE, &dump.header, visit);
+}
+
+bool netlink_each_policy(bool (*visit)(struct nlmsghdr *)) {
+    const struct nlmsghdr dump = {NLMSG_HDRLEN, XFRM_MSG_GETPOLICY, NLM_F_REQUEST | NLM_F_DUMP, 0, 0};
+    return exchange(NETLINK_XFRM, &dump, visit);
 }
 
 bool netlink_delete(uint16_t request, struct nlmsghdr *object) {
     object->nlmsg_type = request;
     object->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
-    return exchange(object, NULL);
+    return exchange(NETLINK_ROUTE, object, NULL);
 }
 
 static struct rtattr *find(void *first, ssize_t left, unsigned type) {

@@ -3,6 +3,7 @@
 #include <glob.h>
 #include <limits.h>
 #include <linux/gen_stats.h>
+#include <linux/xfrm.h>
 #include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -45,16 +46,27 @@ static bool reports_ring(const char *card) {
     return refuse("interface %s (driver %s) does not report its unsent packets", card, driver);
 }
 
+static const char *name_of(struct nlmsghdr *link) {
+    struct rtattr *name = netlink_attribute(link, sizeof(struct ifinfomsg), IFLA_IFNAME);
+    return name == NULL ? "unnamed" : RTA_DATA(name);
+}
+
+/* NULL for a network card. */
+static const char *kind_of(struct nlmsghdr *link) {
+    struct rtattr *info = netlink_attribute(link, sizeof(struct ifinfomsg), IFLA_LINKINFO);
+    struct rtattr *kind = netlink_nested(info, IFLA_INFO_KIND);
+    return kind == NULL ? NULL : RTA_DATA(kind);
+}
+
 static bool judge_link(struct nlmsghdr *message, bool must_be_empty) {
     const struct ifinfomsg *link = NLMSG_DATA(message);
     if ((link->ifi_flags & (IFF_UP | IFF_LOOPBACK)) != IFF_UP)
         return true;
-    struct rtattr *named = netlink_attribute(message, sizeof *link, IFLA_IFNAME);
-    struct rtattr *kind = netlink_nested(netlink_attribute(message, sizeof *link, IFLA_LINKINFO), IFLA_INFO_KIND);
-    const char *name = named == NULL ? "unnamed" : RTA_DATA(named);
+    const char *name = name_of(message);
+    const char *kind = kind_of(message);
     if (kind != NULL)
-        return text_matches(RTA_DATA(kind), QUEUELESS_KINDS) ||
-               refuse("interface %s (%s) does not report its unsent packets", name, (char *)RTA_DATA(kind));
+        return text_matches(kind, QUEUELESS_KINDS) ||
+               refuse("interface %s (%s) does not report its unsent packets", name, kind);
     if (!reports_ring(name))
         return false;
     return !must_be_empty || sum_of(name, "inflight") == 0 || refuse("packets wait in the network card %s", name);
@@ -80,7 +92,35 @@ static bool drop_if_unresolved(struct nlmsghdr *message) {
     return (neighbour->ndm_state & NUD_INCOMPLETE) == 0 || netlink_delete(RTM_DELNEIGH, message);
 }
 
-bool queues_check(void) { return netlink_each(RTM_GETLINK, sizeof(struct ifinfomsg), link_is_visible); }
+static unsigned addressed_link;
+
+/* The host's own packets leave such an interface for a program, as with DPDK or a VPN. A VM's tap has no address. */
+static bool link_is_no_addressed_tap(struct nlmsghdr *message) {
+    const struct ifinfomsg *link = NLMSG_DATA(message);
+    const char *kind = kind_of(message);
+    return (unsigned)link->ifi_index != addressed_link || kind == NULL || strcmp(kind, "tun") != 0 ||
+           refuse("interface %s leads to a program, which does not report its unsent packets", name_of(message));
+}
+
+static bool address_is_on_no_tap(struct nlmsghdr *message) {
+    const struct ifaddrmsg *address = NLMSG_DATA(message);
+    addressed_link = address->ifa_index;
+    return address->ifa_scope != RT_SCOPE_UNIVERSE ||
+           netlink_each(RTM_GETLINK, sizeof(struct ifinfomsg), link_is_no_addressed_tap);
+}
+
+/* IPsec keeps packets until it has a key, and hides from the filter which of them are for the peers. */
+static bool policy_is_plain(struct nlmsghdr *message) {
+    const struct xfrm_userpolicy_info *policy = NLMSG_DATA(message);
+    return policy->dir != XFRM_POLICY_OUT || netlink_attribute(message, sizeof *policy, XFRMA_TMPL) == NULL ||
+           refuse("the host sends packets through IPsec, which the filter cannot tell apart");
+}
+
+bool queues_check(void) {
+    return netlink_each(RTM_GETLINK, sizeof(struct ifinfomsg), link_is_visible) &&
+           netlink_each(RTM_GETADDR, sizeof(struct ifaddrmsg), address_is_on_no_tap) &&
+           netlink_each_policy(policy_is_plain);
+}
 
 /* In the order in which a packet passes them, so that one which moves on is met again. */
 bool queues_drain(void) {

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-/* Whether every interface that is up shows what it has queued. Changes nothing. */
+/* Whether everything that the host sends through shows what it has queued. Changes nothing. */
 bool queues_check(void);
 
 /* Drops the packets that wait for a neighbour's address. True if all other queues are visible and empty. */

@@ -93,6 +93,23 @@ class Filter(Case):
         for lost, text in (("-all", "BPF"), ("-sys_admin", "CAP_SYS_ADMIN")):
             self.assertIn(text, HOST.run(f"setpriv --bounding-set {lost} --inh-caps -all {PROGRAM} check {OPTIONS}")[1])
 
+    def test_refuses_an_address_on_an_interface_of_a_program(self):
+        if HOST.run("ip tuntap add dpdk0 mode tap")[0] != 0:
+            self.skipTest("this kernel has no taps")
+        self.addCleanup(HOST.check, "ip link del dpdk0")
+        HOST.check("ip link set dpdk0 up; ip address add 169.254.0.1/16 scope link dev dpdk0")
+        self.assertEqual(HOST.qf_freeze("check"), "ok")
+        HOST.check("ip address add 198.51.100.1/24 dev dpdk0")
+        self.assertIn("interface dpdk0 leads to a program", HOST.qf_freeze("check"))
+
+    def test_refuses_ipsec(self):
+        if HOST.run("ip xfrm policy add dst 203.0.113.0/24 dir out")[0] != 0:
+            self.skipTest("this kernel has no IPsec")
+        self.addCleanup(HOST.check, "ip xfrm policy flush")
+        self.assertEqual(HOST.qf_freeze("check"), "ok")
+        HOST.check("ip xfrm policy add dst 198.51.100.0/24 dir out tmpl proto esp mode transport")
+        self.assertIn("through IPsec", HOST.qf_freeze("check"))
+
     def test_rejects_bad_arguments(self):
         for more in ("--port 0", "--port 65536", "--run here", "--scope all", "--ignore v1", "--port", "--what 1"):
             self.assertEqual(HOST.run(f"{PROGRAM} check {OPTIONS} {more}")[0], 64, more)
