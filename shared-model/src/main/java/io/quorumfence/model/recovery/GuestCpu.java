@@ -3,6 +3,8 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.message.Phrases;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The CPU features of a running guest, which the destination of a live migration must have. They are the first id of
@@ -41,12 +43,25 @@ public final class GuestCpu {
             return processor.isEmpty() ? List.of(features) : List.of(features, String.valueOf(qemu), processor);
         }
 
-        /** If no version was noted, and the host now lists other features, the guest started under an older qemu. */
-        private Origin runningOn(Origin host) {
-            long assumed = features.equals(host.features) ? host.qemu : host.qemu - 1;
-            return host.processor.isEmpty()
-                    ? this
-                    : new Origin(features, processor.isEmpty() ? assumed : qemu, host.processor);
+        /**
+         * A guest without a CPU model sees the features of each processor to which it migrates. Its programs use them
+         * from their next start on, and its kernel after a reboot, which no host notices.
+         */
+        private Origin runningOn(Origin host, boolean hasModel) {
+            if (host.processor.isEmpty()) {
+                return this;
+            }
+            if (processor.isEmpty()) {
+                // No version was noted. If the host now lists other features, the guest started under an older qemu.
+                return new Origin(features, features.equals(host.features) ? host.qemu : host.qemu - 1, host.processor);
+            }
+            String seen = hasModel || processor.equals(host.processor)
+                    ? features
+                    : Stream.of((features + " " + host.features).split(" "))
+                            .distinct()
+                            .sorted()
+                            .collect(Collectors.joining(" "));
+            return new Origin(seen, qemu, host.processor);
         }
     }
 
@@ -67,7 +82,7 @@ public final class GuestCpu {
                 + REMEDY + ")";
     }
 
-    /** The new description of a guest that has kept running, with the features that it had in the earlier one. */
+    /** The new description of a guest that has kept running, which still needs its earlier features. */
     public static Machine kept(Machine now, Machine earlier) {
         Optional<Part> known = earlier.parts().stream()
                 .filter(part -> isFeatures(part) && !part.ids().isEmpty())
@@ -80,12 +95,14 @@ public final class GuestCpu {
     }
 
     private static Part kept(Part now, Part known) {
+        boolean hasModel = known.requirement() instanceof Requirement.Cpu cpu
+                && !cpu.model().isEmpty();
         return now.ids().isEmpty()
                 ? known
                 : new Part(
                         known.need(),
                         known.use(),
-                        Origin.of(known).runningOn(Origin.of(now)).ids(),
+                        Origin.of(known).runningOn(Origin.of(now), hasModel).ids(),
                         known.unknown());
     }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The catalog has the CPU features with which a guest booted. h1 has the older CPU. */
+/** The catalog has the CPU features that a guest may use. h1 has the older CPU. */
 class GuestCpuTrackingTest {
     private static final Part CPU = Part.of(GuestCpu.NEED + "kvm", Part.Use.OPTIONAL);
     private static final String OLD = "avx2";
@@ -63,8 +63,18 @@ class GuestCpuTrackingTest {
         assertThat(scan(first, new Active(1, true), OLD, "700", "one")).containsExactly(OLD, "700", "one");
         assertThat(scan(first, new Active(1, true), NEW, "900", "one")).containsExactly(OLD, "700", "one");
         second.follow(first);
-        assertThat(scan(second, new Active(5, true, true, Optional.empty()), NEW, "900", "two"))
-                .containsExactly(OLD, "700", "two");
+        assertThat(scan(second, new Active(5, true, true, Optional.empty()), NEW, "900", "one"))
+                .containsExactly(OLD, "700", "one");
+    }
+
+    @Test
+    void aGuestWithoutAModelAlsoNeedsTheFeaturesOfEachProcessorThatItHasRunOn() {
+        scan(first, new Active(1, true), OLD, "700", "one");
+        second.follow(first);
+        scan(second, new Active(5, true, true, Optional.empty()));
+
+        assertThat(scan(second, new Active(5, true), "avx512f sha-ni", "700", "two"))
+                .containsExactly("avx2 avx512f sha-ni", "700", "two");
     }
 
     @Test
