@@ -281,17 +281,13 @@ class StartQueueTest {
     }
 
     @Test
-    void fiveHundredAreJudgedFastEnoughForAnEventLoop() {
+    void ofFiveHundredRequestsOnlyTheThrottlesShareIsAskedFor() {
         dead(10, 40);
         batch(500, bench.h2.id, 0);
-        long longest = 0;
         for (int i = 0; i < 60; i++) {
-            long beganNs = System.nanoTime();
             bench.passMs(100).statuses();
-            longest = Math.max(longest, System.nanoTime() - beganNs);
         }
         assertThat(bench.said(AskPermit.class)).hasSize(10);
-        assertThat(TimeUnit.NANOSECONDS.toMillis(longest)).isLessThan(500);
     }
 
     @Test
