@@ -44,7 +44,7 @@ public final class IntentBook {
 
     private final Map<String, Row> rows = new LinkedHashMap<>();
     private final Map<VmId, VmIntent> latest = new HashMap<>();
-    /** Each VM's latest intent that has succeeded. One that fails afterwards does not undo it. */
+    /** Each VM's latest intent about its run that has succeeded. One that fails afterwards does not undo it. */
     private final Map<VmId, VmIntent> done = new HashMap<>();
 
     /** Returns whether that has changed this replica. The change then gets the next number of the sequence. */
@@ -64,7 +64,7 @@ public final class IntentBook {
         rows.put(intent.id(), new Row(intent, acceptedNs, sequence.getAsLong()));
         BinaryOperator<VmIntent> later = (known, any) -> VmIntent.LATER.compare(known, intent) > 0 ? known : intent;
         latest.merge(intent.vm(), intent, later);
-        if (intent.stage() == VmIntent.Stage.DONE) {
+        if (intent.stage() == VmIntent.Stage.DONE && isAboutRun(intent)) {
             done.merge(intent.vm(), intent, later);
         }
         return true;
@@ -110,7 +110,7 @@ public final class IntentBook {
 
     /** Whether an operator has stopped this run, or is doing so. The catalog may have lost that with the VM's host. */
     public boolean stops(VmId vm, long run, long nowNs) {
-        return inForce(vm, nowNs).map(intent -> isStopOf(intent, run)).orElseGet(() -> hasStopped(vm, run));
+        return inForce(vm, nowNs).filter(IntentBook::isAboutRun).map(intent -> isStopOf(intent, run)).orElseGet(() -> hasStopped(vm, run));
     }
 
     /** Whether an operator waits for the VM to start. */
@@ -123,6 +123,11 @@ public final class IntentBook {
     /** Whether that stop has succeeded. */
     public boolean hasStopped(VmId vm, long run) {
         return done.containsKey(vm) && isStopOf(done.get(vm), run);
+    }
+
+    /** A VM whose definition moves stays off, so an earlier stop still counts. */
+    private static boolean isAboutRun(VmIntent intent) {
+        return intent.goal() != VmIntent.Goal.MOVE;
     }
 
     private static boolean isStopOf(VmIntent intent, long run) {

@@ -101,4 +101,13 @@ class IntentBookTest {
         assertThat(book.since(0, 0)).isEmpty();
         assertThat(book.latest(VM)).isEmpty();
     }
+
+    @Test
+    void aMoveOfTheDefinitionLiftsNoStop() {
+        merge(intent(VM, 1, Goal.STOP, Stage.DONE), 0);
+        merge(intent(VM, 2, Goal.MOVE, Stage.OPEN), 0);
+        assertThat(book.stops(VM, RUN, 0)).isTrue();
+        merge(intent(VM, 2, Goal.MOVE, Stage.DONE), 0);
+        assertThat(book.stops(VM, RUN, 0)).isTrue();
+    }
 }
