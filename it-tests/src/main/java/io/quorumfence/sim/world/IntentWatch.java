@@ -284,6 +284,10 @@ public final class IntentWatch {
                 .filter(last -> last.kind == VmChange.Kind.STOP
                         && last.isKnownTo(on)
                         && lastRun(vm).filter(ordered::contains).isEmpty())
+                // To a host that has missed the stop, the owner's later edit asks for the restart.
+                .filter(stop -> recovery.history
+                        .optionalEditsSince(stop)
+                        .allMatch(edit -> stop.fedNs[edit.host.index] <= edit.atNs))
                 .ifPresent(stop -> requireLater(starts, stop.atNs, "started on " + on.id));
     }
 

@@ -207,7 +207,7 @@ public final class SimDomains implements VmEvents {
         }
     }
 
-    /** The hook has found nothing wrong with the definition. */
+    /** The hook has found nothing wrong with the definition of a start. A migration brings its own. */
     void passedGuard(VmId vm) {
         if (!launching.contains(vm) && host.vms.isActive(vm)) {
             stored(vm).ifPresent(spec -> recovery.watch.startsByHand(host, spec));

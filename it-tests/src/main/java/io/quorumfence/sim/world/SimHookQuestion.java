@@ -62,7 +62,7 @@ final class SimHookQuestion {
                         .install(
                                 vm, answer.firmware().files(), answer.firmware().local());
             }
-            if (answer.refusal().isEmpty() && isFirst && !isOver) {
+            if (answer.refusal().isEmpty() && isFirst && !isOver && source.isEmpty()) {
                 recovery.domains(host).passedGuard(vm);
             }
             end(answer.refusal().map(why -> answer.code() + ": " + why));
