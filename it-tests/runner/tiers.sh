@@ -9,7 +9,6 @@
 phases=()      # one line of the summary each
 maven_size=()  # how many modules and JVMs run at once
 side_by_side=2 # how many Mavens
-beside=()      # the arguments of the second Maven
 
 built_tests=(-Dsurefire.failIfNoSpecifiedTests=false -Dmaven.main.skip compile surefire:test)
 concurrent=(-Djunit.jupiter.execution.parallel.enabled=true) # for the classes that ask for it
@@ -115,59 +114,64 @@ finish() {
 }
 
 test_ci() {
-  if phase build maven -T 2 -Dquick -DskipTests package; then
-    phase tests run_tier ci || true
-    if [ -z "$QF_NO_LAB" ]; then
-      phase "failover in the lab" run_scenarios ci "$root/it-tests/scenarios" || true
-    else
-      printf 'fallback: the failover runs on loopback, without real VMs (%s)\n' "$QF_NO_LAB" >>"$log"
-      phase "failover on loopback" \
-        run_classes nightly -Dtest=LoopbackDemoTest || true
-    fi
-  fi
+  ! phase build maven -T 2 -Dquick -DskipTests package || run_tier ci || true
   finish
 }
 
 test_extended() {
-  if phase "build with lint and format checks" lint_build; then
-    phase "extended tests" run_tier extended || true
-    if [ -z "$QF_NO_LAB" ]; then
-      # Two labs on two cores stall each other for seconds, which is enough to end a lease.
-      phase "lab scenarios" run_scenarios extended "$root/it-tests/scenarios" \
-        --jobs "$(($(nproc) >= 4 ? side_by_side : 1))" || true
-    else
-      phases+=("lab scenarios: skipped ($QF_NO_LAB)")
-    fi
-  fi
+  ! lint_build || run_tier extended || true
   finish
 }
 
 # The formatter needs no classes, so it takes the core that is free while only one module can be compiled.
 lint_build() {
-  local beside=() options=(-T 2 -Dqf.test.tier=extended -DskipTests)
-  if [ "$side_by_side" != 1 ]; then
-    beside=(--fail-at-end spotless:check)
-    options+=(-Dspotless.check.skip)
+  local second=(--fail-at-end spotless:check) options=(-T 2 -Dqf.test.tier=extended -DskipTests)
+  if [ "$side_by_side" = 1 ]; then
+    phase "build with lint and format checks" maven "${options[@]}" verify
+  else
+    beside "format checks" phase "build with lint" maven "${options[@]}" -Dspotless.check.skip verify
   fi
-  maven "${options[@]}" verify
 }
 
 # run_tier TIER
-# Tests that only compute have no deadlines. So they run in a Maven of their own, which has a low priority and takes the
-# processor time that the other tests leave while they wait. It also keeps them from delaying the later modules.
+# Tests that only compute have no deadlines. So they run in a Maven of their own, and take the processor time that the
+# other tests and the scenarios leave while they wait.
 run_tier() {
-  local computing beside=()
+  local computing second
   if [ "$side_by_side" = 1 ]; then
-    run_classes "$1"
+    "phases_of_$1"
     return
   fi
-  computing=$(printf '%s,' io/quorumfence/{sim/{,campaign/,script/,table/,world/},record/{,sim/},wire/}'*Test' \
-    {CoreComponents,CoreState,Features,Layers,Manual,PureCore,Sizes}LawTest)
+  computing=$(printf '%s,' io/quorumfence/{sim/{,campaign/,script/,table/,world/},record/{,sim/},tla/,wire/}'*Test' \
+    {CoreComponents,CoreState,Features,Layers,Manual,PureCore,Sizes}LawTest {ExhaustivePlacement,NotifierSeeds}Test)
   computing=${computing%,}
-  beside=(--fail-never -Dquick "-Dqf.test.tier=$1" "${concurrent[@]}" -Dtest.jvms=1 -DtempDir=surefire-computing
+  second=(--fail-never -Dquick "-Dqf.test.tier=$1" "${concurrent[@]}" -Dtest.jvms=1 -DtempDir=surefire-computing
     -Dtest="$computing" "${built_tests[@]}")
   # shellcheck disable=SC2016 # a property of the POM
-  run_classes "$1" '-DargLine.jvm=${argLine.brief}' -Dtest="*Test,*Properties,!${computing//,/,!}"
+  beside "tests that only compute" "phases_of_$1" \
+    '-DargLine.jvm=${argLine.brief}' -Dtest="*Test,*Properties,!${computing//,/,!}"
+}
+
+# Both take Maven's options.
+phases_of_ci() {
+  phase tests run_classes ci "$@" || true
+  if [ -z "$QF_NO_LAB" ]; then
+    phase "failover in the lab" run_scenarios ci "$root/it-tests/scenarios"
+  else
+    printf 'fallback: the failover runs on loopback, without real VMs (%s)\n' "$QF_NO_LAB" >>"$log"
+    phase "failover on loopback" run_classes nightly -Dtest=LoopbackDemoTest
+  fi
+}
+
+phases_of_extended() {
+  phase "extended tests" run_classes extended "$@" || true
+  if [ -z "$QF_NO_LAB" ]; then
+    # Two labs on two cores stall each other for seconds, which is enough to end a lease.
+    phase "lab scenarios" run_scenarios extended "$root/it-tests/scenarios" \
+      --jobs "$(($(nproc) >= 4 ? side_by_side : 1))"
+  else
+    phases+=("lab scenarios: skipped ($QF_NO_LAB)")
+  fi
 }
 
 # run_classes TIER [OPTION...]
@@ -176,32 +180,47 @@ run_classes() {
   maven "${maven_size[@]}" --fail-never -Dquick "-Dqf.test.tier=$1" "${@:2}" "${built_tests[@]}"
 }
 
-# Runs Maven with these arguments, and at the same time with those in "beside". Their lines stay whole.
+# beside NAME COMMAND...
+# Runs the command, and meanwhile the phase NAME: a Maven with a low priority and the caller's arguments in "second".
 # The two form a pipeline, through which nothing flows, because a background job would ignore Ctrl-C.
-start_mavens() {
-  {
-    { [ "${#beside[@]}" = 0 ] || nice -n 15 mvn -B -ntp "${beside[@]}" 2>&1 | whole_lines >&8; } |
-      { mvn -B -ntp "$@" </dev/null 2>&1 | whole_lines; }
-  } 8>&1
+beside() {
+  local own=$target/qf-beside began=$SECONDS code=0 result=passed
+  shopt -s lastpipe # so that the command adds to this shell's phases
+  : >"$own.begun"
+  { second_maven "$own" >&8 | "${@:2}" || code=$?; } 8>&1
+  cat "$own.log" >>"$log"
+  has_passed "$own.begun" <"$own.log" || { result=FAILED && code=1; }
+  phases+=("$1, beside that: $result, $(($(cat "$own.ended") - began)) s")
+  return "$code"
 }
 
-whole_lines() { grep -a --line-buffered ''; }
+second_maven() {
+  (cd "$root" && nice -n 19 mvn -B -ntp "${second[@]}" </dev/null 2>&1) | whole_lines | tee "$1.log" |
+    follow_maven || true
+  echo "$SECONDS" >"$1.ended"
+}
 
 maven() {
-  local mode=(--fail-at-end) before mavens=$((${#beside[@]} ? 2 : 1))
+  local mode=(--fail-at-end) before
   [[ " $* " != *" --fail-never "* ]] || mode=()
   before=$(wc -c <"$log")
   : >"$target/qf.stamp.new"
   (
     flock 9
-    cd "$root" && start_mavens "${mode[@]}" "$@" 9>&- | tee -a "$log" | follow_maven
+    cd "$root" && mvn -B -ntp "${mode[@]}" "$@" </dev/null 2>&1 9>&- | whole_lines | tee -a "$log" | follow_maven
   ) 9>"$target/qf.lock" || return 1
-  # With --fail-never, Maven's exit code says nothing.
-  (($(tail -c "+$((before + 1))" "$log" | grep -ac '^\[INFO\] BUILD SUCCESS') >= mavens)) || return 1
-  [ "${CI:-false}" = false ] ||
-    find "$root"/*/target -name 'TEST-*.xml' -newer "$target/qf.stamp.new" -exec "$root/.ci/check-skips" {} + ||
-    return 1
+  tail -c "+$((before + 1))" "$log" | has_passed "$target/qf.stamp.new" || return 1
   [[ " $* " = *" surefire:test "* ]] || mv "$target/qf.stamp.new" "$target/qf.stamp"
+}
+
+# Maven's output ends with a colour code and no newline.
+whole_lines() { grep -a --line-buffered ''; }
+
+# Reads the output of a Maven that began when the file was written. With --fail-never, its exit code says nothing.
+has_passed() {
+  (($(grep -ac '^\[INFO\] BUILD SUCCESS'))) || return 1
+  [ "${CI:-false}" = false ] ||
+    find "$root"/*/target -name 'TEST-*.xml' -newer "$1" -exec "$root/.ci/check-skips" {} +
 }
 
 # run_scenarios TIER FOLDER [OPTION...]

@@ -1,4 +1,4 @@
-tier: extended
+tier: nightly
 hosts: 2
 profile: normal
 recovery: {mode: restart, migrationMaxPause: 500ms}

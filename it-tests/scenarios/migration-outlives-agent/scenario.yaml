@@ -1,4 +1,4 @@
-tier: extended
+tier: nightly
 hosts: 2
 profile: normal
 recovery: {mode: restart, migrationTransport: tls, migrationMaxPause: 700ms}

@@ -1,4 +1,4 @@
-tier: extended
+tier: nightly
 recovery: restart
 settings: {hook: {mode: enforce}}
 vms:

@@ -1,4 +1,4 @@
-tier: extended
+tier: nightly
 hosts: 3
 storages: 3
 profile: normal

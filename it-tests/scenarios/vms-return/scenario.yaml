@@ -1,4 +1,4 @@
-tier: extended
+tier: nightly
 recovery: {mode: restart, returnVms: maintenance, migrateAtShutdown: true}
 settings: {hook: {mode: enforce}}
 vms:

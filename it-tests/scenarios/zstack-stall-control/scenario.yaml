@@ -1,4 +1,4 @@
-tier: extended
+tier: nightly
 hosts: 2
 agents: false
 vm-disks: rbd

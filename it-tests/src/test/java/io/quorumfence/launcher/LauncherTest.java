@@ -284,7 +284,22 @@ class LauncherTest {
 
         checkout.tool("mvn", "[[ $* = *'" + argument + "'* ]] && r=FAILURE; echo \"[INFO] BUILD ${r:-SUCCESS}\"");
 
-        assertThat(checkout.qf("test").out()).anyMatch(line -> line.startsWith("tests: FAILED"));
+        assertThat(checkout.qf("test").out()).anyMatch(line -> line.matches("tests.*: FAILED.*"));
+    }
+
+    @Test
+    void onTwoCoresTheTestsThatOnlyComputeGoOnBesideTheScenarios() {
+        checkout.tool("nproc", "echo 2");
+        assertThat(checkout.qf("test").exitCode()).isZero();
+        assumeTrue(checkout.callsOf("mvn").size() == 3, "skipped: this machine has less than 6 GiB of memory");
+        checkout.tool("java", ": >\"$CALLS.lab\"");
+        checkout.tool("mvn", """
+                if [[ $* = *surefire-computing* ]]; then
+                    timeout 30 sh -c 'until [ -e "$CALLS.lab" ]; do sleep 0.1; done' || exit
+                fi
+                echo '[INFO] BUILD SUCCESS'""");
+
+        assertThat(checkout.qf("test").exitCode()).isZero();
     }
 
     @Test
@@ -297,7 +312,7 @@ class LauncherTest {
         assumeTrue(
                 checkout.callsOf("mvn").stream().anyMatch(call -> call.contains("[-Dspotless.check.skip]")),
                 "skipped: this machine has less than 6 GiB of memory");
-        assertThat(run.out()).anyMatch(line -> line.startsWith("build with lint and format checks: FAILED"));
+        assertThat(run.out()).anyMatch(line -> line.startsWith("format checks, beside that: FAILED"));
     }
 
     @Test
