@@ -110,7 +110,10 @@ public final class IntentBook {
 
     /** Whether an operator has stopped this run, or is doing so. The catalog may have lost that with the VM's host. */
     public boolean stops(VmId vm, long run, long nowNs) {
-        return inForce(vm, nowNs).filter(IntentBook::isAboutRun).map(intent -> isStopOf(intent, run)).orElseGet(() -> hasStopped(vm, run));
+        return inForce(vm, nowNs)
+                .filter(IntentBook::isAboutRun)
+                .map(intent -> isStopOf(intent, run))
+                .orElseGet(() -> hasStopped(vm, run));
     }
 
     /** Whether an operator waits for the VM to start. */
