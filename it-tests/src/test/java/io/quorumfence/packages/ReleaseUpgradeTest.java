@@ -7,7 +7,7 @@ import io.quorumfence.testkit.Nightly;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a cell from the latest release's packages under real systemd, as docs/guide/install.md says. */
+/** Upgrades a cell from the latest release's packages under real systemd, and restores its archive. */
 @Nightly
 class ReleaseUpgradeTest {
 
@@ -24,6 +24,8 @@ class ReleaseUpgradeTest {
             cell.host(1).run("qf vm policy vm3 --hosts kvm2,kvm3; qf token create anna --role read >/root/anna.token");
             String history = cell.host(1).run("qf events | " + EVENTS);
             assertThat(history).isNotBlank();
+            cell.host(1).run("qf cell backup /root/cell1.backup; mkdir /srv/vms/safe");
+            cell.host(1).run("cp -a /root/cell1.backup /root/cell1-keys /root/anna.token /srv/vms/safe");
 
             for (SystemdHost host : cell.hosts()) {
                 host.run("apt-get install -y ./quorumfence-agent_*.deb");
@@ -48,6 +50,7 @@ class ReleaseUpgradeTest {
                             .lines())
                     .containsAll(history.lines().toList());
             failOverByTheOldPolicy(cell);
+            restoreTheOldArchive(cell);
         }
     }
 
@@ -59,5 +62,22 @@ class ReleaseUpgradeTest {
         assertThat(cell.qemuPids()).containsOnlyKeys("kvm1/vm1", "kvm2/vm2", "kvm2/vm3");
         cell.host(1).run("qf vm start spare kvm1");
         assertThat(cell.qemuPids()).containsKey("kvm1/spare");
+    }
+
+    private static void restoreTheOldArchive(SystemdCell cell) {
+        SystemdHost first = cell.host(1);
+        cell.reinstall(cell.hosts());
+        first.run("cp -a /srv/vms/safe/* /root; for host in kvm1 kvm2 kvm3; do ssh -n $host true; done");
+
+        assertThat(first.run("qf cell restore /root/cell1.backup")).contains("qf vm start vm1 vm2 vm3");
+        first.run("qf cell enforce");
+        first.await("qf hook status");
+
+        assertThat(cell.qemuPids()).isEmpty();
+        assertThat(first.run("qf vms --token-file /root/anna.token")).contains("vm1", "vm2", "vm3", "spare");
+        assertThat(first.run("! qf vm start vm3 kvm1")).contains("kvm1");
+        first.run("qf vm start vm1 kvm1; qf vm start vm3 kvm3");
+        first.assertCounts("vm1", 2);
+        cell.host(3).assertCounts("vm3", 3);
     }
 }

@@ -163,6 +163,17 @@ final class SystemdCell implements AutoCloseable {
         awaitHealthy();
     }
 
+    /** Erases the hosts' system disks, and installs today's packages there. */
+    void reinstall(List<SystemdHost> hosts) {
+        hosts.forEach(SystemdHost::powerOff);
+        hosts.parallelStream().forEach(host -> {
+            host.wipe();
+            host.powerOn();
+            host.install(CURRENT);
+            host.run("systemctl mask quorumfence-classes");
+        });
+    }
+
     /** Writes {@link #CELL_FILE} on kvm1. */
     void writeCellFile(String text) {
         host(1).run("cat >" + CELL_FILE + " <<'END'\n" + text + "\nEND");

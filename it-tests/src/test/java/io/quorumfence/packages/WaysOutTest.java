@@ -85,13 +85,13 @@ class WaysOutTest {
         assertThat(first.run("! qf cell restore /root/cell1.backup")).contains("agent.yaml on kvm1, kvm2 and kvm3");
         first.run("cp -a /root/cell1.backup /root/cell1-keys /srv/vms/safe");
 
-        reinstall(List.of(first, cell.host(2)));
+        cell.reinstall(List.of(first, cell.host(2)));
         first.run("cp -a /srv/vms/safe/cell1* /root; ssh -n kvm1 true; ssh -n kvm2 true");
         first.run("qf cell show --archive /root/cell1.backup | grep -v 'host: kvm3' >/root/two.yaml");
         assertThat(first.run("! qf cell restore /root/cell1.backup --file /root/two.yaml --off kvm3"))
                 .contains("the cell still runs");
 
-        reinstall(List.of(cell.host(3)));
+        cell.reinstall(List.of(cell.host(3)));
         first.run("ssh -n kvm3 true");
         follow("restore");
         first.await("qf hook status");
@@ -149,16 +149,6 @@ class WaysOutTest {
         assertThat(cell.qemuPids()).containsOnlyKeys("kvm3/win11", "kvm1/vm1", "kvm1/passing", "kvm2/spare");
         assertThat(first.run("qf cell apply")).contains("Nothing to do");
         first.run("qf cell backup /root/second.backup");
-    }
-
-    private static void reinstall(List<SystemdHost> hosts) {
-        hosts.forEach(SystemdHost::powerOff);
-        hosts.parallelStream().forEach(host -> {
-            host.wipe();
-            host.powerOn();
-            host.install(SystemdCell.CURRENT);
-            host.run("systemctl mask quorumfence-classes");
-        });
     }
 
     private static void follow(String command) throws IOException {
