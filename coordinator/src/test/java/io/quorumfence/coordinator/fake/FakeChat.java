@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.fake;
 
+import io.vertx.core.http.HttpMethod;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.model.message.Severity;
 import io.quorumfence.receiver.Receiver;
@@ -22,8 +23,9 @@ public final class FakeChat {
     public FakeChat(Vertx vertx, Path directory) throws IOException {
         int port = Waits.on(vertx.createHttpServer()
                         .requestHandler(request -> request.body().onSuccess(body -> {
-                            boolean accepted =
-                                    !isDown && texts.add(body.toJsonObject().getString("text"));
+                            boolean accepted = !isDown
+                                    && (request.method() == HttpMethod.HEAD
+                                            || texts.add(body.toJsonObject().getString("text")));
                             request.response()
                                     .setStatusCode(accepted ? 200 : 503)
                                     .end();
