@@ -94,11 +94,12 @@ static bool drop_if_unresolved(struct nlmsghdr *message) {
 
 static unsigned addressed_link;
 
-/* The host's own packets leave such an interface for a program, as with DPDK or a VPN. A VM's tap has no address. */
+/* The host's own packets leave such an interface for a program, as with DPDK or a VPN. libvirt's taps lead to VMs. */
 static bool link_is_no_addressed_tap(struct nlmsghdr *message) {
     const struct ifinfomsg *link = NLMSG_DATA(message);
     const char *kind = kind_of(message);
-    return (unsigned)link->ifi_index != addressed_link || kind == NULL || strcmp(kind, "tun") != 0 ||
+    const bool is_tap = kind != NULL && strcmp(kind, "tun") == 0 && strncmp(name_of(message), "vnet", 4) != 0;
+    return (unsigned)link->ifi_index != addressed_link || !is_tap || (link->ifi_flags & IFF_UP) == 0 ||
            refuse("interface %s leads to a program, which does not report its unsent packets", name_of(message));
 }
 

@@ -96,11 +96,15 @@ class Filter(Case):
     def test_refuses_an_address_on_an_interface_of_a_program(self):
         if HOST.run("ip tuntap add dpdk0 mode tap")[0] != 0:
             self.skipTest("this kernel has no taps")
-        self.addCleanup(HOST.check, "ip link del dpdk0")
+        self.addCleanup(HOST.check, "ip link del dpdk0 || ip link del vnet7")
         HOST.check("ip link set dpdk0 up; ip address add 169.254.0.1/16 scope link dev dpdk0")
         self.assertEqual(HOST.qf_freeze("check"), "ok")
         HOST.check("ip address add 198.51.100.1/24 dev dpdk0")
         self.assertIn("interface dpdk0 leads to a program", HOST.qf_freeze("check"))
+        HOST.check("ip link set dpdk0 down")
+        self.assertEqual(HOST.qf_freeze("check"), "ok")
+        HOST.check("ip link set dpdk0 name vnet7; ip link set vnet7 up")
+        self.assertEqual(HOST.qf_freeze("check"), "ok")
 
     def test_refuses_ipsec(self):
         if HOST.run("ip xfrm policy add dst 203.0.113.0/24 dir out")[0] != 0:
