@@ -45,7 +45,8 @@ public final class GuestCpu {
 
         /**
          * A guest without a CPU model sees the features of each processor to which it migrates. Its programs use them
-         * from their next start on, and its kernel after a reboot, which no host notices.
+         * from their next start on, and its kernel after a reboot, which no host notices. What another
+         * qemu lists for the same kind of processor does not count, because the guest keeps its machine type.
          */
         private Origin runningOn(Origin host, boolean hasModel) {
             if (host.processor.isEmpty()) {
@@ -55,13 +56,18 @@ public final class GuestCpu {
                 // No version was noted. If the host now lists other features, the guest started under an older qemu.
                 return new Origin(features, features.equals(host.features) ? host.qemu : host.qemu - 1, host.processor);
             }
-            String seen = hasModel || processor.equals(host.processor)
+            boolean differsByQemu = qemu != host.qemu && processorModel().equals(host.processorModel());
+            String seen = hasModel || differsByQemu
                     ? features
                     : Stream.of((features + " " + host.features).split(" "))
                             .distinct()
                             .sorted()
                             .collect(Collectors.joining(" "));
             return new Origin(seen, qemu, host.processor);
+        }
+
+        private String processorModel() {
+            return processor.split(" ", 2)[0];
         }
     }
 

@@ -73,8 +73,22 @@ class GuestCpuTrackingTest {
         second.follow(first);
         scan(second, new Active(5, true, true, Optional.empty()));
 
-        assertThat(scan(second, new Active(5, true), "avx512f sha-ni", "700", "two"))
+        assertThat(scan(second, new Active(5, true), "avx512f sha-ni", "900", "two"))
                 .containsExactly("avx2 avx512f sha-ni", "700", "two");
+    }
+
+    @Test
+    void aGuestThatAnOlderAgentHasTakenInGetsItsHostsFeatures() {
+        scan(first, new Active(1, true), OLD, "700", "two");
+
+        assertThat(scan(first, new Active(1, true), NEW, "700", "two")).containsExactly(NEW, "700", "two");
+    }
+
+    @Test
+    void anUpgradeOfQemuAndMicrocodeAddsNoFeature() {
+        scan(first, new Active(1, true), OLD, "700", "one 0x1");
+
+        assertThat(scan(first, new Active(1, true), NEW, "900", "one 0x2")).containsExactly(OLD, "700", "one 0x2");
     }
 
     @Test
