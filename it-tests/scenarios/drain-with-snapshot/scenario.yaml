@@ -10,7 +10,7 @@ steps:
   - await-recovery: {vm: v1, is: running, on: h1}
   - wait: 4s
   - qf: {say: "host drain h1 --wait 30s", mentions: [DRAINED]}
-  - virsh: {on: h2, vm: v1, say: "snapshot-info v1 s1"}
+  - virsh: {on: h2, vm: v1, say: "snapshot-info v1 s1", mentions: [s1], within: 10s}
   - virsh: {on: h2, vm: v1, say: "domblklist v1", mentions: [v1.s1]}
 expect:
   resets: none
