@@ -1,10 +1,10 @@
 package io.quorumfence.coordinator.fake;
 
-import io.vertx.core.http.HttpMethod;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.model.message.Severity;
 import io.quorumfence.receiver.Receiver;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
