@@ -143,7 +143,8 @@ run_tier() {
     return
   fi
   computing=$(printf '%s,' io/quorumfence/{sim/{,campaign/,script/,table/,world/},record/{,sim/},tla/,wire/}'*Test' \
-    {CoreComponents,CoreState,Features,Layers,Manual,PureCore,Sizes}LawTest {ExhaustivePlacement,NotifierSeeds}Test)
+    {CoreComponents,CoreState,Features,Layers,Manual,OperatorTexts,PureCore,Sizes}LawTest \
+    {ExhaustivePlacement,NotifierSeeds}Test)
   computing=${computing%,}
   second=(--fail-never -Dquick "-Dqf.test.tier=$1" "${concurrent[@]}" -Dtest.jvms=1 -DtempDir=surefire-computing
     -Dtest="$computing" "${built_tests[@]}")

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.fake.FakeIncident;
+import io.quorumfence.testkit.Extended;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ class IncidentStoryTest {
     }
 
     @Test
+    @Extended
     void statusAndExplainTellTheSameStory(@TempDir Path directory) {
         try (FakeIncident incident = new FakeIncident(directory)) {
             incident.powerLoss();

@@ -2,6 +2,7 @@ package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.testkit.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * library answers the ioctls, and what the keeper writes goes to a FIFO. It says nothing about what a device does.
  */
 @Timeout(60)
+@Extended
 class KeeperDeviceTest {
 
     private static final int SETTIMEOUT = 0x80;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.Nightly;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ class ZStackPluginTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     @Test
+    @Extended
     void worksOnPython3() {
         assertPassesOn("python3");
     }

@@ -7,6 +7,7 @@ import io.quorumfence.sim.world.AccountWatch;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.Violation;
+import io.quorumfence.testkit.Extended;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,7 @@ class AccountTest {
     }
 
     @Test
+    @Extended
     void theStatusAgreesWithTheWorld() {
         List<String> untruths = new ArrayList<>();
         Map<String, Integer> checked = new TreeMap<>();

@@ -15,6 +15,7 @@ import io.quorumfence.record.RegisterOutcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The recorded histories of the seeded schedules, judged by a checker that knows only the rules of the record. */
@@ -58,6 +59,7 @@ class LinearizationTest {
     }
 
     @Test
+    @Tag("extended")
     void everyHistoryOfTheScheduledRegisterHasAnOrder() {
         int undecided = 0;
         for (long seed = 1; seed <= SCHEDULES; seed++) {

@@ -22,6 +22,7 @@ import io.quorumfence.model.recovery.HostUsage;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.testkit.Extended;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -118,6 +119,7 @@ class BalancerTest {
     }
 
     @Test
+    @Extended
     void everyRandomCellIsBalancedByOneRun() {
         int moves = 0;
         for (int seed = 0; seed < 300; seed++) {

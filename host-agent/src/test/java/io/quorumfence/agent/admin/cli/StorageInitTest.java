@@ -11,6 +11,7 @@ import io.quorumfence.agent.host.Natives;
 import io.quorumfence.agent.host.StartException;
 import io.quorumfence.agent.storage.AbandonedStorages;
 import io.quorumfence.agent.storage.StorageInitException;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.Facility;
 import io.quorumfence.wire.Layout;
 import java.io.IOException;
@@ -94,6 +95,7 @@ class StorageInitTest {
     }
 
     @Test
+    @Extended
     void aRestoreMayEraseOnlyItsOwnCellAndBlankStorages() throws Exception {
         assertThat(holdOldCell()).isFalse();
         assertThat(run("--capacity", "2")).isZero();
@@ -113,6 +115,7 @@ class StorageInitTest {
     }
 
     @Test
+    @Extended
     void aRestoreSeesAHostThatItDoesNotKnowAndWhoseBeatsItCannotRead() throws IOException {
         assertThat(run("--capacity", "4")).isZero();
         Layout layout = Layout.checkpointed(4);

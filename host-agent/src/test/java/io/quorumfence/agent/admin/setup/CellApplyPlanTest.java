@@ -11,6 +11,7 @@ import io.quorumfence.agent.peer.PeerSettings;
 import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code qf cell apply} plans, refuses and leaves behind. CellApplyTest runs it on real hosts. */
+@Extended
 class CellApplyPlanTest {
     private static final String FILE = hosts(1, 2, 3);
     private static final ApplyOptions OVERWRITE =

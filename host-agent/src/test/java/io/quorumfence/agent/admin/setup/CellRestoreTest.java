@@ -12,6 +12,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.testkit.Extended;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,15 +46,22 @@ class CellRestoreTest {
     private static final String CATALOG = "../../var/lib/quorumfence/vm-catalog/c1/";
     private static final String ANNA = "anna read sha256:" + "a".repeat(64) + " now\n";
 
+    private static FakeCell model;
+
     @TempDir
     Path directory;
 
     private FakeCell cell;
     private Path archive;
 
+    @BeforeAll
+    static void twoHosts(@TempDir Path place) throws IOException {
+        model = new FakeCell(place, CELL);
+    }
+
     @BeforeEach
     void backUp() throws IOException {
-        cell = new FakeCell(directory, CELL);
+        cell = new FakeCell(directory, model);
         archive = directory.resolve("c1.backup");
         Machine machine = new Machine(new HostId("h1"), "d", List.of(), true, false, null, false, List.of());
         Bundle.Stored vm =
@@ -91,6 +100,7 @@ class CellRestoreTest {
     }
 
     @Test
+    @Extended
     void blankHostsGetTheCellThroughAnyInterruption() throws IOException {
         String revision = AppliedFile.parse(cell.read("h1", AppliedFile.NAME)).revision();
         eraseAll();
@@ -297,6 +307,7 @@ class CellRestoreTest {
     }
 
     @Test
+    @Extended
     void aSmallFileThatUnpacksBeyondTheLimitIsRefused() throws IOException {
         assertUnreadable(followedByMiB("Quorumfence cell archive, format 1\n", 1_100), "limit of 1 GiB");
         assertUnreadable(followedByMiB("Quorumfence cell archive, format 2\ncell\n", 1_100), "damaged");

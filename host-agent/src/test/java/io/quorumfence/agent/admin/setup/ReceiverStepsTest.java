@@ -3,6 +3,7 @@ package io.quorumfence.agent.admin.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorumfence.testkit.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ class ReceiverStepsTest {
     private Path directory;
 
     @Test
+    @Extended
     void aSecretIsDistributedChangedWithoutRestartsAndKeptWhereItsSourceIsMissing() throws IOException {
         Path source = Files.writeString(directory.resolve("password"), "\uFEFFit's first\r\n");
         String file = HOSTS + MAIL.formatted("user: u, passwordFile: " + source);

@@ -19,6 +19,7 @@ import io.quorumfence.model.observation.EffectObservation.PowerChecked;
 import io.quorumfence.model.observation.EffectObservation.PowerEnded;
 import io.quorumfence.model.observation.EffectObservation.PowerLooked;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -561,6 +562,7 @@ class PowerFencerTest {
 
     /** A device that nobody has looked at proves nothing, and nobody hears that it is wrong. */
     @Test
+    @Extended
     void everyHostOfALargeCellIsLookedAt() {
         Map<HostId, List<List<PowerDevice>>> levels = new HashMap<>();
         for (int host = 1; host <= 20; host++) {
@@ -574,6 +576,7 @@ class PowerFencerTest {
     }
 
     @Test
+    @Extended
     void aProgramThatHangsWhenItIsAskedForItsParametersHoldsUpNobody() throws IOException {
         Path stuck = directory.resolve("fence_stuck");
         Files.writeString(stuck, "#!/bin/sh\nsleep 30\n");

@@ -11,6 +11,7 @@ import io.quorumfence.agent.vm.host.xml.CpuFeatures;
 import io.quorumfence.agent.vm.host.xml.Processor;
 import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.testkit.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +133,7 @@ class CpuFeaturesTest {
 
     @Test
     @EnabledIf(value = "hasQemu", disabledReason = "needs root, namespaces, libvirtd and qemu")
+    @Extended
     void readsTheFeaturesOfEachCpuModeFromARealDaemon(@TempDir Path directory) throws Exception {
         try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(directory)) {
             LibvirtClient libvirt = LibvirtClient.connect(libvirtd.uriOf("qemu"));
