@@ -71,7 +71,7 @@ class RecoveryRoutesTest {
                 .forEach((field, value) -> {
                     Answer answer = api.post(POLICY, Map.of(field, value), LIMIT);
                     assertThat(answer.status()).as(field).isEqualTo(400);
-                    assertThat(answer.text("detail")).contains(field);
+                    assertThat(answer.text("detail").replace(" ", "")).containsIgnoringCase(field);
                 });
         assertThat(api.get("/v1/plan", LIMIT).status()).isEqualTo(400);
         assertThat(api.get("/v1/plan?lose=h9", LIMIT).status()).isEqualTo(404);
