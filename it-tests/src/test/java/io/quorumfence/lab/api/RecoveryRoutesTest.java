@@ -55,24 +55,12 @@ class RecoveryRoutesTest {
 
     @Test
     void aBadFieldIsRefusedByName() {
-        Map.<String, Object>of(
-                        "xml",
-                        "<domain/>",
-                        "priority",
-                        1_001,
-                        "hosts",
-                        List.of("h9"),
-                        "apart",
-                        List.of("a b"),
-                        "restart",
-                        "perhaps",
-                        "maxRestarts",
-                        -1)
-                .forEach((field, value) -> {
-                    Answer answer = api.post(POLICY, Map.of(field, value), LIMIT);
-                    assertThat(answer.status()).as(field).isEqualTo(400);
-                    assertThat(answer.text("detail").replace(" ", "")).containsIgnoringCase(field);
-                });
+        assertRefused("xml", "<domain/>", "xml");
+        assertRefused("priority", 1_001, "priority");
+        assertRefused("hosts", List.of("h9"), "h9 is not a host");
+        assertRefused("apart", List.of("a b"), "apart");
+        assertRefused("restart", "perhaps", "restart");
+        assertRefused("maxRestarts", -1, "max restarts");
         assertThat(api.get("/v1/plan", LIMIT).status()).isEqualTo(400);
         assertThat(api.get("/v1/plan?lose=h9", LIMIT).status()).isEqualTo(404);
     }
@@ -90,5 +78,11 @@ class RecoveryRoutesTest {
         assertThat(agent.post("/v1/recovery/start", Map.of("vm", vm, "run", 1, "permit", 1, "xml", "<domain/>"), LIMIT)
                         .status())
                 .isEqualTo(400);
+    }
+
+    private static void assertRefused(String field, Object value, String cause) {
+        Answer answer = api.post(POLICY, Map.of(field, value), LIMIT);
+        assertThat(answer.status()).as(field).isEqualTo(400);
+        assertThat(answer.text("detail")).contains(cause);
     }
 }
