@@ -17,12 +17,14 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.quorumfence.agent.app.AgentMain;
+import io.quorumfence.testkit.Extended;
 import io.vertx.core.shareddata.SharedData;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /** What may import what, as ARCHITECTURE.md draws it. */
+@Extended
 class LayersLawTest {
     private static final String[] SHARED_MODEL = {
         "io.quorumfence.model..",

@@ -3,6 +3,7 @@ package io.quorumfence.law;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.law.Sentences.Sentence;
+import io.quorumfence.testkit.Extended;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,6 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Advice says what it destroys, and no sentence shows the program's own names for things. */
+@Extended
 class OperatorTextsLawTest {
     private static final List<Sentence> ALL = Sentences.of(SourceTree.files(".java").stream()
             .filter(file -> SourceTree.name(file).matches("(shared-model|coordinator|host-agent)/src/main/.*"))

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.lab.ground.Command;
+import io.quorumfence.testkit.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class PythonLawTest {
     /** It predates the checks. */
     private static final String EXEMPT = "it-tests/src/main/lab/rbd-follow.py";

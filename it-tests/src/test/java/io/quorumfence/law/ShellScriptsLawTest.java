@@ -3,6 +3,7 @@ package io.quorumfence.law;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumfence.testkit.Extended;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class ShellScriptsLawTest {
     private static final Pattern SHEBANG = Pattern.compile("#!.*\\b(ba|da)?sh\\b");
     /** These predate the check. Do not add to them. */

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * The register with blocks of the real encoder and of real sizes; the numbers are those of docs/internals/record.md.
  */
+@Tag("extended")
 class BlockCeilingTest {
     private static final StorageId ONE = new StorageId("s1");
     private static final int SMALL = Layout.BALLOT_BLOCK_MIN;

@@ -13,10 +13,12 @@ import io.quorumfence.wire.StorageBlocks;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many VMs become protected again at once, while what hosts say of it takes room in the record. */
+@Tag("extended")
 class ExemptionCeilingTest {
     private List<HostId> members = List.of();
     private BlockRoom room = BlockRoom.unknown(StorageBlocks::bytesOf);

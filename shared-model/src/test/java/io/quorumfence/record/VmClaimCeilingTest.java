@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The table of docs/internals/record.md: so many VMs can be claimed at the same time. */
+@Tag("extended")
 class VmClaimCeilingTest {
 
     @ParameterizedTest(name = "{0} hosts, {1} KiB: {2} claims")

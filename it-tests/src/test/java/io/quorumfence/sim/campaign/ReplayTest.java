@@ -21,6 +21,7 @@ import io.quorumfence.sim.world.SimCellTest;
 import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimTap;
 import io.quorumfence.step.Step;
+import io.quorumfence.testkit.Extended;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Incidents of the simulated cell, written by the production journal and replayed from its files. */
+@Extended
 class ReplayTest {
     @TempDir
     private Path directory;

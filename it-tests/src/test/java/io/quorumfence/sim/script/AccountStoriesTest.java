@@ -15,6 +15,7 @@ import io.quorumfence.sim.world.AccountWatch;
 import io.quorumfence.sim.world.SimDiskPaths;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.SimReports;
+import io.quorumfence.testkit.Extended;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The headline, the next step and the events in states that have misled operators. */
+@Extended
 class AccountStoriesTest {
     private final RecoveryStage cell = new RecoveryStage(3, true, SimOwners.Setup.PLAIN);
     private final SimReports reports = new SimReports(cell.stage.cell, cell.coordinator);

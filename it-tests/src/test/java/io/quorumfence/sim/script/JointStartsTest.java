@@ -9,6 +9,7 @@ import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.recovery.VmIntent;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.sim.world.SimOwners;
+import io.quorumfence.testkit.Extended;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -169,6 +170,7 @@ class JointStartsTest {
     }
 
     @Test
+    @Extended
     void ninetyVmsStartTogether() {
         VmId db = define(0, VmPolicy.ofGuest(null, null, "5s", null));
         List<VmId> others = IntStream.range(1, 90)

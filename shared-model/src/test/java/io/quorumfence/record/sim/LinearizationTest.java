@@ -128,6 +128,7 @@ class LinearizationTest {
 
     /** Every recorded history in which one late read is made to show the beginning again. */
     @Test
+    @Tag("extended")
     void aReadThatIsTurnedBackInARealHistoryIsFound() {
         int turned = 0;
         int found = 0;
