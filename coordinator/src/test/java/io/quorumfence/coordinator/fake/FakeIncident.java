@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.fake;
 
+import io.quorumfence.coordinator.config.Configs;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
@@ -25,16 +26,19 @@ public final class FakeIncident implements AutoCloseable {
 
     public FakeIncident(Path directory) {
         rig = new Rig(directory);
-        recovery = new FakeRecovery(rig);
+        recovery = new FakeRecovery(rig, Configs.OPEN, this::publishVms);
+        await("/v1/status", "All 3 hosts are up. 5 VMs are running.");
+        await("/v1/status", "\"atRisk\":1");
+    }
+
+    private void publishVms(FakeRecovery agents) {
         for (String name : List.of("web1", "web2", "web3", "mail", "db")) {
             List<Part> parts = name.equals("db") ? List.of(Part.of("path /local/db.img", Part.Use.DISK)) : List.of();
-            VmId vm = recovery.publish(name, "h1", parts, entry -> entry);
+            VmId vm = agents.publish(name, "h1", parts, entry -> entry);
             vms.put(name, vm);
             rig.cell.names.put(vm, name);
             rig.cell.run("h1", vm);
         }
-        await("/v1/status", "All 3 hosts are up. 5 VMs are running.");
-        await("/v1/status", "\"atRisk\":1");
     }
 
     public String url() {

@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,11 @@ public final class FakeRecovery implements AutoCloseable {
     }
 
     public FakeRecovery(Rig rig, AccessConfig access, String... olderHosts) {
+        this(rig, access, any -> {}, olderHosts);
+    }
+
+    /** @param beforeStart publishes the VMs that the coordinator shall find running, and not see start */
+    FakeRecovery(Rig rig, AccessConfig access, Consumer<FakeRecovery> beforeStart, String... olderHosts) {
         this.rig = rig;
         older.addAll(List.of(olderHosts));
         for (FakeAgent agent : rig.cell.agents()) {
@@ -77,6 +83,7 @@ public final class FakeRecovery implements AutoCloseable {
             agent.calls.put(IntentBook.SHARE.path(), this::share);
             agent.calls.put(RecoveryCalls.EDIT.path(), body -> edit(agent.host().value(), body));
         }
+        beforeStart.accept(this);
         coordinator = Coordinator.start(
                 Configs.recovering(
                         Configs.with(rig.config("recovery.db"), access),
