@@ -19,7 +19,7 @@ steps:
   - qf: {say: host fence h1 --why test --confirm h1, mentions: "FENCED: host"}
   - await: {writing: {vm: v1, on: h3}, within: 45s}
   - qf: {say: explain host h1, mentions: [h1 was reset on the order of, (test), Repair the fault], lacks: [Boot h1]}
-  - qf: {say: explain vm v1, mentions: [its host was reset on the order of], lacks: [its host failed, h1 failed], within: 10s}
+  - qf: {say: explain vm v1, mentions: [its host was reset on the order of], lacks: [its host failed, h1 failed, h1 has failed], within: 10s}
 expect:
   fenced: h1
   writers: {v1: [h1, h3], v2: [h2]}

@@ -279,7 +279,12 @@ public final class Placer {
         }
         CellFacts.Health health = facts.host(host).health();
         if (health != CellFacts.Health.FIT) {
-            return Optional.of(health == CellFacts.Health.UNFIT ? "is not ready for VMs" : "has failed");
+            return Optional.of(
+                    switch (health) {
+                        case GONE -> "is down"; // it may have been shut down, or reset on an operator's order
+                        case SUSPECTED -> "has failed";
+                        default -> "is not ready for VMs";
+                    });
         }
         if (facts.host(host).lacksStorage()) {
             return Optional.of("has lost the storage majority");
