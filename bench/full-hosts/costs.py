@@ -153,9 +153,9 @@ def over_https(cell: Cell, saved: Path) -> Iterator[None]:
         config.write_text(text)
         cell.start_coordinator("coord1")
 
-    access = plain if "access: {" in plain else plain + "access: {}\n"  # The lab of release 0.6 has none.
+    access = plain if "access:\n" in plain else plain + "access:\n"  # The lab of release 0.6 has none.
     try:
-        restart(access.replace("access: {", f"access: {{tls: {{certificate: {certificate}, key: {key}}}, "))
+        restart(access.replace("access:\n", f"access:\n  tls: {{certificate: {certificate}, key: {key}}}\n"))
         yield
     finally:
         restart(plain)

@@ -11,10 +11,7 @@ import java.util.Map;
 
 /** Writes the product's configuration for a lab: agent.yaml of each host, coordinator.yaml. */
 public final class AgentFiles {
-    /** The lab calls its coordinators without a token. A release has no such key, and is open without it. */
-    static final String OPEN_API = "access: {anonymous: operate}\n";
-
-    private static final YAMLMapper YAML = YAMLMapper.builder()
+    static final YAMLMapper YAML = YAMLMapper.builder()
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
             .build();
     private static final String ETC = "/etc/quorumfence/";

@@ -1,5 +1,6 @@
 package io.quorumfence.lab.ground;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,11 +89,16 @@ public final class Coordinators {
         words.addAll(Namespaces.network(machine(number)));
         Path config = home(number).resolve("coordinator.yaml");
         try {
-            String access = lab.plan().has(LabPlan.Option.TOKENS)
-                    ? "access: {tokens: \"" + LabTokens.hashes(lab.dir()) + "\"}\n"
-                    : AgentFiles.OPEN_API;
-            String text = Files.readString(config).replace(access, "");
-            Files.writeString(config, build.released() ? text : text + access);
+            ObjectNode settings = (ObjectNode) AgentFiles.YAML.readTree(config.toFile());
+            if (build.released()) {
+                settings.remove("access"); // a release is open without it, and knows no key anonymous
+            } else if (lab.plan().has(LabPlan.Option.TOKENS)) {
+                settings.putObject("access")
+                        .put("tokens", LabTokens.hashes(lab.dir()).toString());
+            } else {
+                settings.putObject("access").put("anonymous", "operate");
+            }
+            AgentFiles.YAML.writeValue(config.toFile(), settings);
         } catch (IOException e) {
             throw new LabException("cannot configure " + name(number) + ": " + e.getMessage(), e);
         }

@@ -153,7 +153,6 @@ class CloudStackLabTest {
                 .set(
                         "cloudstack",
                         YAML.readTree(TestCloudServer.section(home, url).encode()));
-        ((ObjectNode) config).remove("access"); // the lab appends it at each start
         cell.lab().coordinators().kill(1);
         YAML.writeValue(home.resolve("coordinator.yaml").toFile(), config);
         cell.lab().coordinators().start(1);
