@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -57,6 +58,44 @@ static enum finding compare_status(const char *path, uint64_t digest) {
     return fclose(file) == 0 && found == digest ? SAME : DIFFERENT;
 }
 
+/* qemu has no name for a sender that has exited, or that SELinux hides from it. That is another process only if a
+ * daemon of libvirt with another id has run since before the log's last line. */
+static bool is_no_daemon(int sender, const char *log) {
+    static const char *const daemons[] = {"/run/libvirtd.pid", "/run/virtqemud.pid"};
+    struct stat logged;
+    struct stat begun;
+    bool has_other = false;
+    for (size_t i = 0; i < sizeof daemons / sizeof *daemons; i++) {
+        FILE *file = fopen(daemons[i], "re");
+        int daemon = 0;
+        if (file == NULL)
+            continue;
+        bool runs = fscanf(file, "%d", &daemon) == 1 && daemon > 0 && kill(daemon, 0) == 0;
+        (void)fclose(file);
+        if (daemon == sender)
+            return false;
+        has_other |= runs && stat(daemons[i], &begun) == 0 && stat(log, &logged) == 0 &&
+                     begun.st_mtim.tv_sec < logged.st_mtim.tv_sec;
+    }
+    return has_other;
+}
+
+/* As DomainEnds.java. libvirt gives the reason "shutdown" for a qemu that another process has terminated too. */
+static bool was_terminated(const char *tail, const char *log) {
+    const char *line = strstr(tail, "terminating on signal ");
+    int number = 0;
+    int sender = 0;
+    char name[256] = "<";
+    if (line == NULL)
+        return false;
+    int fields = sscanf(line, "terminating on signal %d from pid %d (%255[^\n]", &number, &sender, name);
+    if (fields < 2 || number != SIGTERM)
+        return true;
+    if (name[0] == '<')
+        return is_no_daemon(sender, log);
+    return strstr(name, "libvirtd)") == NULL && strstr(name, "virtqemud)") == NULL;
+}
+
 /* A VM that has crashed, or that fencing has killed, shall restart. One that its owner has ended shall not. */
 static bool was_stopped(const char *log) {
     char tail[LOG_TAIL_BYTES + 1] = "";
@@ -69,7 +108,8 @@ static bool was_stopped(const char *log) {
     const char *reason = "";
     for (const char *at = tail; (at = strstr(at, "shutting down, reason=")) != NULL; at++)
         reason = strchr(at, '=') + 1;
-    return begins(reason, "destroyed") || begins(reason, "shutdown") || begins(reason, "saved");
+    return begins(reason, "destroyed") || begins(reason, "saved") ||
+           (begins(reason, "shutdown") && !was_terminated(tail, log));
 }
 
 /* A line of the list: the kind of a file, what the agent saw of it, and its path. The log follows the status. */

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.fencing.local;
 
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.NetUtil;
@@ -327,6 +328,29 @@ class StandInPortTest {
         return ((PeerMessage.Changes)
                         await(DatagramCodec.Message.class, any -> true).message())
                 .words();
+    }
+
+    /** libvirt logs the same reason for each of them. */
+    @Test
+    void itTakesOnlyLibvirtsSignalForAStop(@TempDir Path root) throws Exception {
+        Map<String, String> signals = new TreeMap<>(Map.of(
+                "byLibvirtd", "15 from pid 97 (/usr/sbin/libvirtd)",
+                "byVirtqemud", "15 from pid 97 (/usr/sbin/virtqemud)",
+                "byShell", "15 from pid 98 (bash)",
+                "byKernel", "15",
+                "hungUp", "1 from pid 97 (/usr/sbin/libvirtd)"));
+        List<AwayChanges.Watched> vms = new ArrayList<>();
+        for (Map.Entry<String, String> vm : signals.entrySet()) {
+            vms.add(watched(root, vm.getKey()));
+            end(root, vm.getKey(), "shutdown");
+            Path log = root.resolve("var/log/libvirt/qemu/" + vm.getKey() + ".log");
+            Files.writeString(log, "qemu: terminating on signal " + vm.getValue() + "\n" + Files.readString(log));
+        }
+        new StandInFiles(run).write(vms);
+
+        askForChanges(leave());
+
+        assertThat(awaitChanges()).containsExactly("byLibvirtd", "byVirtqemud");
     }
 
     @Test
