@@ -2,15 +2,21 @@
 
 #include <glob.h>
 #include <limits.h>
-#include <linux/gen_stats.h>
-#include <linux/xfrm.h>
-#include <net/if.h>
+#include <net/if.h> /* before linux/if.h, which then adds only what this one lacks */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include <linux/gen_stats.h>
+#include <linux/if.h>
+#include <linux/xfrm.h>
+
 #include "freeze_netlink.h"
+#include "freeze_taps.h"
 #include "freeze_text.h"
+
+/* A look can miss the tap of a VM that starts or ends meanwhile. */
+#define TAP_LOOKS 3
 
 /* These hand a packet on at once. WireGuard, for one, keeps packets until its next handshake. */
 #define QUEUELESS_KINDS                                                                                                \
@@ -92,22 +98,20 @@ static bool drop_if_unresolved(struct nlmsghdr *message) {
     return (neighbour->ndm_state & NUD_INCOMPLETE) == 0 || netlink_delete(RTM_DELNEIGH, message);
 }
 
-static unsigned addressed_link;
-
-/* The host's own packets leave such an interface for a program, as with DPDK or a VPN. libvirt's taps lead to VMs. */
-static bool link_is_no_addressed_tap(struct nlmsghdr *message) {
+/* A tap has a carrier while a program has it open. The host's packets may reach it through a bridge or a VLAN. */
+static bool link_is_no_tap_of_a_program(struct nlmsghdr *message) {
     const struct ifinfomsg *link = NLMSG_DATA(message);
     const char *kind = kind_of(message);
-    const bool is_tap = kind != NULL && strcmp(kind, "tun") == 0 && strncmp(name_of(message), "vnet", 4) != 0;
-    return (unsigned)link->ifi_index != addressed_link || !is_tap || (link->ifi_flags & IFF_UP) == 0 ||
-           refuse("interface %s leads to a program, which does not report its unsent packets", name_of(message));
+    const char *name = name_of(message);
+    return kind == NULL || strcmp(kind, "tun") != 0 || (link->ifi_flags & IFF_LOWER_UP) == 0 || tap_is_of_vm(name) ||
+           refuse("interface %s leads to a program, which does not report its unsent packets", name);
 }
 
-static bool address_is_on_no_tap(struct nlmsghdr *message) {
-    const struct ifaddrmsg *address = NLMSG_DATA(message);
-    addressed_link = address->ifa_index;
-    return address->ifa_scope != RT_SCOPE_UNIVERSE ||
-           netlink_each(RTM_GETLINK, sizeof(struct ifinfomsg), link_is_no_addressed_tap);
+static bool taps_lead_to_vms(void) {
+    for (int looks = 0; !netlink_each(RTM_GETLINK, sizeof(struct ifinfomsg), link_is_no_tap_of_a_program); looks++)
+        if (looks == TAP_LOOKS || !taps_look())
+            return false;
+    return true;
 }
 
 /* IPsec keeps packets until it has a key, and hides from the filter which of them are for the peers. */
@@ -118,8 +122,7 @@ static bool policy_is_plain(struct nlmsghdr *message) {
 }
 
 bool queues_check(void) {
-    return netlink_each(RTM_GETLINK, sizeof(struct ifinfomsg), link_is_visible) &&
-           netlink_each(RTM_GETADDR, sizeof(struct ifaddrmsg), address_is_on_no_tap) &&
+    return netlink_each(RTM_GETLINK, sizeof(struct ifinfomsg), link_is_visible) && taps_lead_to_vms() &&
            netlink_each_policy(policy_is_plain);
 }
 

@@ -31,8 +31,11 @@ class Case(unittest.TestCase):
         self.addCleanup(HOST.qf_freeze, "resume")
 
     def vm(self, files="", program="./qemu-system-test"):
-        process = HOST.start(f"exec {program} -c 'echo; read' -uuid {UUID} {files} 2>/dev/null",
-                             stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        return self.started(f"exec {program} -c 'echo; read' -uuid {UUID} {files} 2>/dev/null")
+
+    def started(self, command):
+        """Returns once the command has printed a line."""
+        process = HOST.start(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self.addCleanup(process.communicate)
         self.addCleanup(process.kill)
         process.stdout.readline()
@@ -93,19 +96,6 @@ class Filter(Case):
         for lost, text in (("-all", "BPF"), ("-sys_admin", "CAP_SYS_ADMIN")):
             self.assertIn(text, HOST.run(f"setpriv --bounding-set {lost} --inh-caps -all {PROGRAM} check {OPTIONS}")[1])
 
-    def test_refuses_an_address_on_an_interface_of_a_program(self):
-        if HOST.run("ip tuntap add dpdk0 mode tap")[0] != 0:
-            self.skipTest("this kernel has no taps")
-        self.addCleanup(HOST.check, "ip link del dpdk0 || ip link del vnet7")
-        HOST.check("ip link set dpdk0 up; ip address add 169.254.0.1/16 scope link dev dpdk0")
-        self.assertEqual(HOST.qf_freeze("check"), "ok")
-        HOST.check("ip address add 198.51.100.1/24 dev dpdk0")
-        self.assertIn("interface dpdk0 leads to a program", HOST.qf_freeze("check"))
-        HOST.check("ip link set dpdk0 down")
-        self.assertEqual(HOST.qf_freeze("check"), "ok")
-        HOST.check("ip link set dpdk0 name vnet7; ip link set vnet7 up")
-        self.assertEqual(HOST.qf_freeze("check"), "ok")
-
     def test_refuses_ipsec(self):
         if HOST.run("ip xfrm policy add dst 203.0.113.0/24 dir out")[0] != 0:
             self.skipTest("this kernel has no IPsec")
@@ -118,6 +108,46 @@ class Filter(Case):
         for more in ("--port 0", "--port 65536", "--run here", "--scope all", "--ignore v1", "--port", "--what 1"):
             self.assertEqual(HOST.run(f"{PROGRAM} check {OPTIONS} {more}")[0], 64, more)
         self.assertEqual(HOST.run(f"{PROGRAM} check --run /run/trial --port 1")[0], 64)
+
+
+class Taps(Case):
+    OPENS_TAP = ("import fcntl, os, struct, sys; name, program = sys.argv[1:]; TUNSETIFF = 0x400454ca;"
+                 "fcntl.ioctl(os.open('/dev/net/tun', os.O_RDWR), TUNSETIFF, struct.pack('16sH22x', name.encode(), 2));"
+                 "open('/proc/self/comm', 'w').write(program); print(flush=True); input()")
+
+    def tap(self, name):
+        if HOST.run(f"ip tuntap add {name} mode tap")[0] != 0:
+            self.skipTest("this kernel has no taps")
+        self.addCleanup(HOST.check, f"ip link del {name}")
+        HOST.check(f"ip link set {name} up")
+
+    def open(self, name, program):
+        self.tap(name)
+        self.started(f"exec {sys.executable} -Sc {shlex.quote(self.OPENS_TAP)} {name} {program}")
+
+    def test_refuses_a_vpn_below_a_bridge(self):
+        self.open("vpn0", "openvpn")
+        self.addCleanup(HOST.check, "ip link del br7")
+        HOST.check("ip link add br7 up type bridge; ip link set vpn0 master br7; ip addr add 198.51.100.1/24 dev br7")
+        self.assertIn("interface vpn0 leads to a program", HOST.qf_freeze("check"))
+        HOST.check("ip link set vpn0 down")
+        self.assertEqual(HOST.qf_freeze("check"), "ok")
+
+    def test_accepts_the_taps_of_vms_and_unused_ones(self):
+        self.tap("spare0")
+        for name, program in {"vnet7": "other", "one-2-0": "libvirtd", "one-3-0": "virtqemud", "tap10": "kvm"}.items():
+            self.open(name, program)
+        self.assertEqual(HOST.qf_freeze("check"), "ok")
+        self.open("tap1", "openvpn")
+        self.assertIn("interface tap1 leads to a program", HOST.qf_freeze("check"))
+
+    @unittest.skipUnless(shutil.which("qemu-system-x86_64"), "needs qemu")
+    def test_accepts_the_tap_of_a_real_qemu(self):
+        self.tap("vnic1.0")
+        self.started("exec qemu-system-x86_64 -machine none -display none -qmp stdio"
+                     " -netdev tap,id=cable,ifname=vnic1.0,script=no,downscript=no 2>/dev/null")
+        until("qemu has opened its tap", lambda: "LOWER_UP" in HOST.check("ip link show vnic1.0"))
+        self.assertEqual(HOST.qf_freeze("check"), "ok")
 
 
 class Processes(Case):
