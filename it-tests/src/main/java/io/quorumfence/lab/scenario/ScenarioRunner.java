@@ -64,7 +64,7 @@ public final class ScenarioRunner {
     }
 
     /**
-     * The same with so many labs at once. Second tries come last, and each has the machine to itself.
+     * The same with so many labs at once. Second tries come last, with no other lab beside them.
      *
      * @param done called on any thread
      */
