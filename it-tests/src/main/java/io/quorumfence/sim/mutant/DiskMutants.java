@@ -168,11 +168,18 @@ final class DiskMutants {
     }
 
     private static Mutant planner(String name, String file, String condition, String script) {
-        return new Mutant(
-                name, "0130", script, 0, List.of(new Mutant.Edit(PLANNER, file, condition, "false")), "", List.of());
+        return Mutant.of(name, "0130").and(inPlanner(file, condition, "false")).shownBy(script);
+    }
+
+    static Mutant.Edit inPlanner(String file, String find, String replace) {
+        return new Mutant.Edit(PLANNER, file, find, replace);
     }
 
     static Mutant watch(String name, String file, String find, String replace, String script) {
-        return new Mutant(name, "0130", script, 0, List.of(new Mutant.Edit(WATCH, file, find, replace)), "", List.of());
+        return Mutant.of(name, "0130").and(inWatch(file, find, replace)).shownBy(script);
+    }
+
+    static Mutant.Edit inWatch(String file, String find, String replace) {
+        return new Mutant.Edit(WATCH, file, find, replace);
     }
 }

@@ -19,11 +19,13 @@ final class HangingHostMutants {
                 DiskMutants.watch("resets-out-of-turn", RULE, " && turns.take(nowNs, out)", "", "hung-reset-in-turn"),
                 DiskMutants.watch("resets-a-healthy-vm", RULE, "!awaitsMigrations && ", "", "hung-beside-slow-leaver"),
                 DiskMutants.watch(
-                        "migrates-a-hanging-disk",
-                        RULE,
-                        "if (!works(guest, nowNs))",
-                        "if (false)",
-                        "hung-beside-healthy"),
+                                "migrates-a-hanging-disk",
+                                RULE,
+                                "if (!works(guest, nowNs))",
+                                "if (false)",
+                                "hung-beside-healthy")
+                        .coveredBecause("recovery migrates no VM whose disks are reported in trouble")
+                        .and(DiskMutants.inPlanner("DiskFailovers.java", "!isTroubled(pass, entry) && ", "")),
                 DiskMutants.watch(
                         "empties-in-vain", RULE, "!accepted.willMigrate(guest.vm.vm())", "false", "hung-beside-pinned"),
                 DiskMutants.watch(
@@ -45,7 +47,9 @@ final class HangingHostMutants {
                         "false",
                         "hung-again"),
                 DiskMutants.watch("resets-despite-a-veto", "Turns.java", "!isVetoed(nowNs) && ", "", "hung-again"),
-                DiskMutants.watch("resets-a-slow-host", RULE, "reads.of(source).maybeWorkedNs", "0", "hung-slow"),
+                DiskMutants.watch("resets-a-slow-host", RULE, "reads.of(source).maybeWorkedNs", "0", "hung-slow")
+                        .coveredBecause("the peers' offers lapse before the next check counts as hung")
+                        .and(DiskMutants.inWatch("WatchedVm.java", " && nowNs - old.lastNs() <= OFFER_NS", "")),
                 Mutant.of("no-migration-without-storage", "20")
                         .core("GrantRules.java", "reports.showsRunning(held, nowNs)", "false")
                         .shownBy("hung-migrates-unrecorded"),
@@ -60,18 +64,6 @@ final class HangingHostMutants {
 
     private static List<Mutant> ofVotes() {
         return List.of(
-                new Mutant(
-                        "old-permits-fill-the-queue",
-                        "I7",
-                        "hung-many",
-                        0,
-                        List.of(new Mutant.Edit(
-                                "coordinator/src/main/java/io/quorumfence/coordinator/",
-                                "StartQueue.java",
-                                "record.get().binds(permit)",
-                                "permit.stage() != PermitStage.ENDED")),
-                        "",
-                        List.of()),
                 Mutant.of("fence-order-spares-host", "31")
                         .core("ResetDesk.java", "s.policy.oweReset(cause);", "")
                         .shownBy("hung-libvirt"),
@@ -101,6 +93,8 @@ final class HangingHostMutants {
                         .shownBy("hung-reset-unheard-voter"),
                 Mutant.of("reset-ends-ignored-vm", "31")
                         .core("ResetDesk.java", "hanging.stream().anyMatch(isIgnored)", "false")
+                        .coveredBecause("recovery accepts no host for such a VM")
+                        .and(DiskMutants.inPlanner("DiskFailovers.java", " && pass.exclusion(entry).isEmpty()", ""))
                         .shownBy("hung-ignored-vm"),
                 Mutant.of("reset-on-hold", "31")
                         .core("ResetDesk.java", "s.lease.isOnHold(nowNs)", "false")

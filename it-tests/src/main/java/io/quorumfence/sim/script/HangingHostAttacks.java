@@ -250,6 +250,7 @@ final class HangingHostAttacks {
         disks(cell.stage, 1).quirks.add(Quirk.SECOND_DISK_HANGS);
         disks(cell.stage, 1).set(Path.HANGS);
         cell.mustKeepVms(RESET_MS, 1);
+        cell.stage.must(cell.recovery.recovery.migrations == 0, "STOP", "a VM migrates with a disk that hangs");
     }
 
     /** The stalls of the field report that {@code ./qf sim profiles} replays, with the guide's {@code lostAfter}. */

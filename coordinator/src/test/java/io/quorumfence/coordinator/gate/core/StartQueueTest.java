@@ -274,6 +274,19 @@ class StartQueueTest {
     }
 
     @Test
+    void permitsOfAHostsEarlierIncarnationTakeNoPlace() {
+        dead(1, 0);
+        bench.record.permit(50, "old", new VmId(new UUID(9, 9)), "h3", bench.h2, PermitStage.REDEEMED);
+        bench.h2.counter++;
+        bench.record.joined(bench.h2);
+        bench.everybodySeesEverybody();
+        bench.powerLost(60_000);
+        batch(1, bench.h2.id, 0);
+
+        assertThat(asked()).containsExactly(1);
+    }
+
+    @Test
     void withoutLimitsAllGoAtOnce() {
         dead(0, 0);
         batch(500, bench.h2.id, 0);
