@@ -63,6 +63,18 @@ class RegisterRoundsTest extends RegisterFixture {
         assertThat(want(S1)).isInstanceOf(RegisterWant.Read.class);
     }
 
+    @Test
+    void aChangeThatComesDuringTheReadIsInTheSameVersion() {
+        register.submit(7, JOIN, 0);
+        register.submit(8, JOIN_OF_B, 0);
+        for (int round = 1; round <= 3; round++) {
+            answerBoth(round);
+        }
+
+        CellRecord both = next(next(FIRST, JOIN), JOIN_OF_B).withVersion(2);
+        assertThat(register.takeOutcomes()).contains(new RegisterOutcome.Decided(7, both));
+    }
+
     private void decideAndPublishTheJoin() {
         register.mayWriteFirst(true);
         register.submit(7, JOIN, 0);

@@ -16,12 +16,6 @@ final class RecoveryMutants {
                                 "view.isStorageSlow(question.destination())",
                                 "false")
                         .shownBy("many-permits-at-1s"),
-                Mutant.of("late-changes-wait-for-a-vote", "I7")
-                        .shared(
-                                "Requests.java",
-                                "if (one.change.isPresent()) {",
-                                "if (one.isInPass() && one.change.isPresent()) {")
-                        .shownBy("many-permits-at-1s"),
                 Mutant.of("proof-ends-no-permit-at-a-join", "I7")
                         .shared("record/JoinRules.java", "|| isProvenAbsent(permit, record)", "")
                         .shownBy("fenced-host-rejoins-first"),

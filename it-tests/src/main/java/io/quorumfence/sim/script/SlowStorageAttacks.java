@@ -147,10 +147,11 @@ final class SlowStorageAttacks {
 
     /** Two beats and two record operations fit into the lease only if each takes three requests. */
     private static String longerBeat() {
-        Stage stage = slowAndEnforcing(785).vmOn(1);
+        Stage stage = slowAndEnforcing(780).vmOn(1);
         stage.run(30_000);
         stage.part(1, 2, 1);
         stage.part(1, 3, 1);
+        stage.hang(1, 0, 1); // so that one long beat on either other storage is enough
         for (int vm = 0; vm < 60; vm++) {
             DefaultCell.start(stage, 1, new VmId(new UUID(9, vm)));
             stage.run(4_000);
