@@ -122,7 +122,12 @@ public final class NetworkRoute {
         }
 
         private Future<T> start(int position) {
-            Future<T> tried = attempt.apply(addresses.get(position));
+            Future<T> tried;
+            try {
+                tried = attempt.apply(addresses.get(position));
+            } catch (IllegalStateException clientIsClosed) {
+                tried = Future.failedFuture(clientIsClosed); // closing it has failed the attempt before this one
+            }
             attempts.put(position, tried);
             return tried;
         }

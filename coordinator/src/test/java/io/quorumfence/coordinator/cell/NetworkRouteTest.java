@@ -89,6 +89,22 @@ class NetworkRouteTest {
     }
 
     @Test
+    void aReadEndsWhenItsClientIsClosedBetweenTwoAttempts() {
+        Future<String> read = route.read(
+                address -> {
+                    if (address.equals("b")) {
+                        throw new IllegalStateException("Client is closed");
+                    }
+                    return attempt(address);
+                },
+                0);
+
+        answers.get(0).fail("connection closed");
+
+        assertThat(read.cause()).hasMessage("connection closed");
+    }
+
+    @Test
     void aSilentNetworkDelaysAReadOnlyByThePatience() {
         NetworkRoute impatient = new NetworkRoute(vertx, List.of("a", "b"), 1);
         Promise<String> read = Promise.promise();
