@@ -14,6 +14,7 @@ import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimPlanner;
 import io.quorumfence.sim.world.SimRecovery;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -178,14 +179,11 @@ final class IntentAttacks {
 
     private void oldStart() {
         destroy();
-        Command start = orphaned(Goal.START, cell.h(2).id);
+        Command start = intents.ask(first, VM, new VmIntent.Wish(Goal.START, cell.h(2).id, null, false));
+        // The agents have the intent by then. If the coordinators lived until their answer, h2 would get its order.
+        awaitEachMs(() -> first.requests + second.requests > 0, "nobody asks for a permit");
+        intents.coordinators().forEach(intents::kill);
         cell.run(1_000);
-        if (cell.h(2).vms.isRunning(VM)) {
-            // In a few rolls, the order reaches h2 before the command is accepted.
-            intents.add(recovery.startCoordinator());
-            mustEnd(start, DONE, 30_000);
-            return;
-        }
         start();
         destroy();
         mustLeaveAlone(start, false);
@@ -230,11 +228,15 @@ final class IntentAttacks {
 
     private Command accepted(SimPlanner through, Goal goal, @Nullable HostId host) {
         Command command = intents.ask(through, VM, new VmIntent.Wish(goal, host, null, false));
-        for (int ms = 0; ms < 10_000 && !command.isAccepted(); ms++) {
+        awaitEachMs(command::isAccepted, command + " gets no answer");
+        return command;
+    }
+
+    private void awaitEachMs(BooleanSupplier condition, String otherwise) {
+        for (int ms = 0; ms < 10_000 && !condition.getAsBoolean(); ms++) {
             cell.run(1);
         }
-        must(command.isAccepted(), command + " gets no answer");
-        return command;
+        must(condition.getAsBoolean(), otherwise);
     }
 
     /** No coordinator lives after it is accepted. */
