@@ -11,6 +11,9 @@ final class DefinitionMutants {
     private static final Mutant.Edit EVERY_CHANGE_IS_AN_EDIT =
             new Mutant.Edit(AGENT, "DefinitionChanges.java", "isWatched(vm) && digests.isEmpty()", "true");
 
+    private static final Mutant.Edit NOTHING_GOES_BACK =
+            new Mutant.Edit(AGENT, "DefinitionJudge.java", ".or(() -> goesBack(copy))", "");
+
     private DefinitionMutants() {}
 
     static List<Mutant> all() {
@@ -174,6 +177,8 @@ final class DefinitionMutants {
                                 "Optional.<Verdict>empty()")
                         .shownBy("old-host-boots-first"),
                 agent("later-report-wins", "DefinitionJudge", ".or(() -> unrelated(copy))", "")
+                        .coveredBecause("a definition that goes back to an image that the VM has left is in doubt")
+                        .and(NOTHING_GOES_BACK)
                         .shownBy("restored-stopped-files-go-back"),
                 agent("contested-definition-starts", "DefinitionJudge", ".or(() -> contested(copy))", "")
                         .shownBy("new-definition-contested"),
@@ -188,8 +193,16 @@ final class DefinitionMutants {
                                 changes,
                                 "isWatched(vm) && !keepsStaleDisk(before, stored, current)",
                                 "true")
+                        .coveredBecause("a definition that goes back to an image that the VM has left is in doubt")
+                        .and(NOTHING_GOES_BACK)
                         .shownBy("spare-changes-while-off"),
                 agent("deleted-vm-stays-deleted", changes, "isWatched(vm) && digests.isEmpty()", "false")
+                        .coveredBecause("a definition that appears while the agent watches is an edit too")
+                        .and(new Mutant.Edit(
+                                AGENT,
+                                "DefinitionChanges.java",
+                                "isWatched(vm) || wasWatchedInThisBoot(vm) || current",
+                                "current"))
                         .shownBy("deleted-vm-defined-again"),
                 agent("restore-is-a-pivot", changes, "? before.bootId().equals(bootId)", "? true")
                         .shownBy("restored-in-commit"),
@@ -305,8 +318,10 @@ final class DefinitionMutants {
                                 "Optional.<Verdict>empty()")
                         .shownBy("recovery-refuses-cut-off-host"),
                 agent("own-definition-is-an-edit", "VmStarter", "core.stored.storing(entry, definition);", "")
-                        .coveredBecause("a change that does not follow the catalog's version is no edit")
+                        .coveredBecause("a change that does not follow the catalog's version is no edit,"
+                                + " and one that goes back to an old image is in doubt")
                         .and(EVERY_CHANGE_IS_AN_EDIT)
+                        .and(NOTHING_GOES_BACK)
                         .shownBy("recovery-after-broken-start"));
     }
 
@@ -326,8 +341,6 @@ final class DefinitionMutants {
                 agent("edit-on-source-removed", file, "copy.upkeepOrNone().unique()", "false")
                         .shownBy("recovery-keeps-edit-on-source"),
                 agent("own-update-is-an-edit", file, "!followed.isEmpty()", "false")
-                        .coveredBecause("a change that does not follow the catalog's version is no edit")
-                        .and(EVERY_CHANGE_IS_AN_EDIT)
                         .shownBy("recovery-after-late-update"),
                 agent("edit-loses-its-base", "DefinitionChanges", "catalog.hasLostChanges()", "false")
                         .shownBy("edited-before-catalog"),
