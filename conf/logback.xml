@@ -27,6 +27,8 @@
   </appender>
   <!-- When a host fails or restarts, its warnings repeat with stack traces what the agent says itself. -->
   <logger name="com.hazelcast" level="ERROR"/>
+  <!-- Hazelcast may answer a lock call twice when a member leaves meanwhile. The caller gets the first answer. -->
+  <logger name="com.hazelcast.internal.locksupport.operations.LockOperation" level="OFF"/>
   <!-- It repeats "Connection reset" as an error whenever a peer restarts. The failed call is reported by its caller. -->
   <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF"/>
   <!-- The same for "Stream reset" when a call is given up. -->
