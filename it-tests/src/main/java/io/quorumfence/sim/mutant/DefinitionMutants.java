@@ -25,6 +25,7 @@ final class DefinitionMutants {
                         lastDefinitions(),
                         stoppedVms(),
                         lineage(),
+                        edits(),
                         firmware(),
                         leftImages(),
                         awayChanges(),
@@ -168,7 +169,6 @@ final class DefinitionMutants {
     }
 
     private static List<Mutant> lineage() {
-        String changes = "DefinitionChanges";
         return List.of(
                 agent(
                                 "behind-host-starts",
@@ -186,26 +186,6 @@ final class DefinitionMutants {
                         .shownBy("edit-unheard"),
                 agent("settled-stamp-ignored", "HostCatalog", "marks.settled() > catalog.reached(host)", "false")
                         .shownBy("restored-boots-first-files-go-back"),
-                agent("every-change-is-an-edit", changes, "isWatched(vm) && digests.isEmpty()", "true")
-                        .shownBy("restored-in-commit"),
-                agent(
-                                "outdated-spare-is-an-edit",
-                                changes,
-                                "isWatched(vm) && !keepsStaleDisk(before, stored, current)",
-                                "true")
-                        .coveredBecause("a definition that goes back to an image that the VM has left is in doubt")
-                        .and(NOTHING_GOES_BACK)
-                        .shownBy("spare-changes-while-off"),
-                agent("deleted-vm-stays-deleted", changes, "isWatched(vm) && digests.isEmpty()", "false")
-                        .coveredBecause("a definition that appears while the agent watches is an edit too")
-                        .and(new Mutant.Edit(
-                                AGENT,
-                                "DefinitionChanges.java",
-                                "isWatched(vm) || wasWatchedInThisBoot(vm) || current",
-                                "current"))
-                        .shownBy("deleted-vm-defined-again"),
-                agent("restore-is-a-pivot", changes, "? before.bootId().equals(bootId)", "? true")
-                        .shownBy("restored-in-commit"),
                 agent(
                                 "any-peer-ends-the-loss",
                                 "HostCatalog",
@@ -234,6 +214,31 @@ final class DefinitionMutants {
                         .shownBy("local-disk-left"),
                 agent("doubted-undefine-deletes", "StoredDefinitions", "!judge.of(copy).isDoubt()", "true")
                         .shownBy("doubt-undefined"));
+    }
+
+    private static List<Mutant> edits() {
+        String changes = "DefinitionChanges";
+        return List.of(
+                agent("every-change-is-an-edit", changes, "isWatched(vm) && digests.isEmpty()", "true")
+                        .shownBy("restored-in-commit"),
+                agent(
+                                "outdated-spare-is-an-edit",
+                                changes,
+                                "isWatched(vm) && !keepsStaleDisk(before, stored, current)",
+                                "true")
+                        .coveredBecause("a definition that goes back to an image that the VM has left is in doubt")
+                        .and(NOTHING_GOES_BACK)
+                        .shownBy("spare-changes-while-off"),
+                agent("deleted-vm-stays-deleted", changes, "isWatched(vm) && digests.isEmpty()", "false")
+                        .coveredBecause("a definition that appears while the agent watches is an edit too")
+                        .and(new Mutant.Edit(
+                                AGENT,
+                                "DefinitionChanges.java",
+                                "isWatched(vm) || wasWatchedInThisBoot(vm) || current",
+                                "current"))
+                        .shownBy("deleted-vm-defined-again"),
+                agent("restore-is-a-pivot", changes, "? before.bootId().equals(bootId)", "? true")
+                        .shownBy("restored-in-commit"));
     }
 
     private static List<Mutant> images() {
