@@ -32,8 +32,8 @@ STAND_IN_CORE = stand_in_core.c stand_in_brief.c stand_in_wire.c payload.c hmac.
 STAND_IN = stand_in.c stand_in_host.c stand_in_net.c $(STAND_IN_CORE) keeper_realtime.c pidfd.c helper_proc.c \
 	stand_in_vms.c stand_in_changes.c stand_in_promises.c descriptors.c words.c
 FREEZE = freeze.c freeze_filter.c freeze_program.c freeze_queues.c freeze_netlink.c freeze_vms.c freeze_storage.c \
-	freeze_mounts.c freeze_devices.c freeze_taps.c freeze_text.c helper_list.c helper_identity.c helper_proc.c pidfd.c \
-	descriptors.c words.c
+	freeze_mounts.c freeze_devices.c freeze_files.c freeze_taps.c freeze_text.c helper_list.c helper_identity.c \
+	helper_proc.c pidfd.c descriptors.c words.c
 DISCONNECT = disconnect.c pidfd.c helper_proc.c descriptors.c words.c
 FENCE_SHELL = fence_shell.c descriptors.c words.c
 HEADERS = $(wildcard *.h)

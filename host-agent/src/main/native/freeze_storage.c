@@ -1,10 +1,8 @@
 #include "freeze_storage.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +10,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "freeze_files.h"
 #include "freeze_mounts.h"
 #include "freeze_text.h"
 
@@ -30,44 +29,34 @@ static const struct {
     {"<host transport='unix'", "a disk behind a local socket"},
 };
 
-/* After a failed call: a VM that ended, or a file that it closed, is no obstacle. */
-static bool is_gone(const struct identity *vm) {
-    return errno == ENOENT || errno == ESRCH || refuse("cannot inspect VM %s: %s", vm->uuid, strerror(errno));
-}
-
-static bool read_info(pid_t pid, int fd, unsigned *flags, unsigned *mount) {
-    char path[64];
-    (void)snprintf(path, sizeof path, "/proc/%d/fdinfo/%d", pid, fd);
-    FILE *file = fopen(path, "re");
-    if (file == NULL)
+static bool read_info(const struct open_file *file, unsigned *flags, unsigned *mount) {
+    FILE *info = file_info(file);
+    if (info == NULL)
         return false;
     errno = EIO;
-    bool read = fscanf(file, "pos: %*s flags: %o mnt_id: %u", flags, mount) == 2;
+    bool read = fscanf(info, "pos: %*s flags: %o mnt_id: %u", flags, mount) == 2;
     int error = errno;
-    (void)fclose(file);
+    (void)fclose(info);
     errno = error;
     return read;
 }
 
-static bool check_file(const struct identity *vm, int fd) {
-    char link[64];
-    char name[PATH_MAX] = "";
+static bool check_file(const struct open_file *file, const void *context) {
+    const struct identity *vm = context;
+    const char *name = file->name;
     unsigned flags = 0;
     unsigned mount = 0;
     struct statx node;
-    (void)snprintf(link, sizeof link, "/proc/%d/fd/%d", vm->pid, fd);
-    if (readlink(link, name, sizeof name - 1) < 0)
-        return is_gone(vm);
     if (name[0] != '/' || text_matches(name, "/memfd:* /dmabuf:*"))
         return true;
-    if (!read_info(vm->pid, fd, &flags, &mount))
-        return is_gone(vm);
+    if (!read_info(file, &flags, &mount))
+        return file_is_gone(vm->pid);
     if ((flags & O_ACCMODE) != O_RDWR)
         return true; /* a base image or a log */
     /* Only the cached type is asked for, so a hung server is not. FUSE may refuse even that. */
-    if (statx(AT_FDCWD, link, AT_STATX_DONT_SYNC, STATX_TYPE, &node) != 0) {
+    if (statx(AT_FDCWD, file->link, AT_STATX_DONT_SYNC, STATX_TYPE, &node) != 0) {
         if (errno == ENOENT || text_matches(name, "/dev/*"))
-            return is_gone(vm);
+            return file_is_gone(vm->pid);
         node.stx_mode = S_IFREG;
     }
     if (S_ISCHR(node.stx_mode))
@@ -79,28 +68,13 @@ static bool check_file(const struct identity *vm, int fd) {
            refuse("VM %s writes to %.400s on %s, which the packet filter cannot hold back", vm->uuid, name, refusal());
 }
 
-static bool check_files(const struct identity *vm) {
-    char path[64];
-    const struct dirent *entry;
-    (void)snprintf(path, sizeof path, "/proc/%d/fd", vm->pid);
-    DIR *fds = opendir(path);
-    if (fds == NULL)
-        return is_gone(vm);
-    bool held = true;
-    while (held && (errno = 0, entry = readdir(fds)) != NULL)
-        held = entry->d_name[0] == '.' || check_file(vm, atoi(entry->d_name));
-    held = held && (errno == 0 || is_gone(vm));
-    (void)closedir(fds);
-    return held;
-}
-
 static bool check_namespace(const struct identity *vm) {
     char path[64];
     struct stat own;
     struct stat its;
     (void)snprintf(path, sizeof path, "/proc/%d/ns/net", vm->pid);
     if (stat("/proc/self/ns/net", &own) != 0 || stat(path, &its) != 0)
-        return is_gone(vm);
+        return file_is_gone(vm->pid);
     return own.st_ino == its.st_ino || refuse("VM %s runs in another network namespace than the agent", vm->uuid);
 }
 
@@ -129,7 +103,7 @@ bool storage_check(const struct listing *listing, const struct fence_request *re
     for (unsigned i = 0; held && i < listing->count; i++) {
         const struct identity *vm = &listing->found[i];
         if (vm->likeness == LIKE_VM && identity_wanted(request, vm->uuid))
-            held = check_namespace(vm) && check_files(vm);
+            held = check_namespace(vm) && files_each(vm->pid, check_file, vm);
     }
     glob_t files = {0};
     (void)glob("/run/libvirt/qemu/*.xml", 0, NULL, &files);
