@@ -29,6 +29,7 @@ steps:
   - qf: {say: host resume h1}
   - qf: {say: vm migrate v1 h1, mentions: [MIGRATED], within: 30s}
   - wait: 3s
-  - qf: {say: vm migrate v1 h2, mentions: [MIGRATED], within: 30s}
+  - qf: {say: vm migrate v1 h2, ends: 3, mentions: ["h2 lacks the guest's CPU feature aes"], within: 30s}
+  - await-recovery: {vm: v1, is: running, on: h1}
 expect:
   fenced: [h3]
