@@ -10,10 +10,10 @@
 #include "freeze_text.h"
 
 bool file_is_gone(pid_t pid) {
-    return errno == ENOENT || errno == ESRCH || refuse("cannot inspect process %d: %s", pid, strerror(errno));
+    return errno == ENOENT || errno == ESRCH || refuse("cannot be inspected (process %d): %s", pid, strerror(errno));
 }
 
-bool files_each(pid_t pid, bool (*visit)(const struct open_file *, const void *context), const void *context) {
+bool files_each(pid_t pid, bool (*visit)(const struct open_file *, void *context), void *context) {
     char link[64];
     char name[PATH_MAX];
     const struct dirent *entry;

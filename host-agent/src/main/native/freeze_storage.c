@@ -41,41 +41,46 @@ static bool read_info(const struct open_file *file, unsigned *flags, unsigned *m
     return read;
 }
 
-static bool check_file(const struct open_file *file, const void *context) {
-    const struct identity *vm = context;
+static bool check_file(const struct open_file *file, void *unused) {
     const char *name = file->name;
     unsigned flags = 0;
     unsigned mount = 0;
     struct statx node;
+    (void)unused;
     if (name[0] != '/' || text_matches(name, "/memfd:* /dmabuf:*"))
         return true;
     if (!read_info(file, &flags, &mount))
-        return file_is_gone(vm->pid);
+        return file_is_gone(file->pid);
     if ((flags & O_ACCMODE) != O_RDWR)
         return true; /* a base image or a log */
     /* Only the cached type is asked for, so a hung server is not. FUSE may refuse even that. */
     if (statx(AT_FDCWD, file->link, AT_STATX_DONT_SYNC, STATX_TYPE, &node) != 0) {
         if (errno == ENOENT || text_matches(name, "/dev/*"))
-            return file_is_gone(vm->pid);
+            return file_is_gone(file->pid);
         node.stx_mode = S_IFREG;
     }
     if (S_ISCHR(node.stx_mode))
         return text_matches(name, HARMLESS_DEVICES) ||
-               refuse("VM %s uses the device %s, which the packet filter cannot hold back", vm->uuid, name);
+               refuse("uses the device %s, which the packet filter cannot hold back", name);
     enum route route = S_ISBLK(node.stx_mode) ? device_route(makedev(node.stx_rdev_major, node.stx_rdev_minor))
-                                              : mount_route(vm->pid, mount);
+                                              : mount_route(file->pid, mount);
     return route != ROUTE_BYPASS ||
-           refuse("VM %s writes to %.400s on %s, which the packet filter cannot hold back", vm->uuid, name, refusal());
+           refuse("writes to %.400s on %s, which the packet filter cannot hold back", name, refusal());
 }
 
-static bool check_namespace(const struct identity *vm) {
+static bool check_namespace(pid_t pid) {
     char path[64];
     struct stat own;
     struct stat its;
-    (void)snprintf(path, sizeof path, "/proc/%d/ns/net", vm->pid);
+    (void)snprintf(path, sizeof path, "/proc/%d/ns/net", pid);
     if (stat("/proc/self/ns/net", &own) != 0 || stat(path, &its) != 0)
-        return file_is_gone(vm->pid);
-    return own.st_ino == its.st_ino || refuse("VM %s runs in another network namespace than the agent", vm->uuid);
+        return file_is_gone(pid);
+    return own.st_ino == its.st_ino || refuse("runs in another network namespace than the agent");
+}
+
+static bool check_vm(const struct identity *vm) {
+    return (check_namespace(vm->pid) && files_each(vm->pid, check_file, NULL)) ||
+           refuse("VM %s %s", vm->uuid, refusal());
 }
 
 static bool check_status_file(const char *path, const struct fence_request *request) {
@@ -103,7 +108,7 @@ bool storage_check(const struct listing *listing, const struct fence_request *re
     for (unsigned i = 0; held && i < listing->count; i++) {
         const struct identity *vm = &listing->found[i];
         if (vm->likeness == LIKE_VM && identity_wanted(request, vm->uuid))
-            held = check_namespace(vm) && files_each(vm->pid, check_file, vm);
+            held = check_vm(vm);
     }
     glob_t files = {0};
     (void)glob("/run/libvirt/qemu/*.xml", 0, NULL, &files);

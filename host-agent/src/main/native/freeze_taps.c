@@ -12,11 +12,9 @@
 /* The lines of the descriptors' fdinfo files. One of each is "iff:\tNAME". */
 static char *noted;
 static size_t noted_bytes;
-static FILE *notes;
 
-static bool note_if_tap(const struct open_file *file, const void *unused) {
+static bool note_if_tap(const struct open_file *file, void *notes) {
     char line[VALUE_BYTES];
-    (void)unused;
     FILE *info = strcmp(file->name, "/dev/net/tun") == 0 ? file_info(file) : NULL;
     if (info == NULL)
         return true;
@@ -31,14 +29,14 @@ bool taps_look(void) {
     glob_t processes = {0};
     free(noted);
     noted = NULL;
-    notes = open_memstream(&noted, &noted_bytes);
+    FILE *notes = open_memstream(&noted, &noted_bytes);
     if (notes == NULL)
         return refuse("cannot list the VMs' taps: %s", strerror(errno));
     (void)glob("/proc/[0-9]*", GLOB_NOSORT, NULL, &processes);
     for (size_t i = 0; i < processes.gl_pathc; i++) {
         const char *process = processes.gl_pathv[i];
         if (text_read(process, "comm", program) && text_matches(program, "qemu* kvm libvirtd virtqemud"))
-            (void)files_each(atoi(basename(process)), note_if_tap, NULL); /* a tap that is missed refuses later */
+            (void)files_each(atoi(basename(process)), note_if_tap, notes); /* a tap that is missed refuses later */
     }
     globfree(&processes);
     return fclose(notes) == 0 || refuse("cannot list the VMs' taps: %s", strerror(errno));

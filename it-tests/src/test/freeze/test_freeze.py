@@ -176,7 +176,12 @@ class Processes(Case):
 
     def test_refuses_another_network_namespace(self):
         self.vm(program="unshare -n ./qemu-system-test")
-        self.assertIn("another network namespace", HOST.qf_freeze("check"))
+        self.assertIn(f"VM {UUID} runs in another network namespace", HOST.qf_freeze("check"))
+
+    def test_names_a_vm_that_it_may_not_inspect(self):
+        self.vm(program="setpriv --reuid 65534 ./qemu-system-test")
+        confined = "setpriv --bounding-set -dac_override,-dac_read_search --inh-caps -all"
+        self.assertIn(f"VM {UUID} cannot be inspected", HOST.run(f"{confined} {PROGRAM} check {OPTIONS}")[1])
 
 
 class Storage(Case):
