@@ -1,7 +1,7 @@
 tier: nightly
 recovery: restart
 settings: {hook: {mode: enforce}}
-vms: [{name: v1}]
+vms: [{name: v1}, {name: v2, on: h2}]
 steps:
   - shell:
       on: h2
@@ -31,5 +31,9 @@ steps:
   - wait: 3s
   - qf: {say: vm migrate v1 h2, ends: 3, mentions: ["h2 lacks the guest's CPU feature aes"], within: 30s}
   - await-recovery: {vm: v1, is: running, on: h1}
+  - qf: {say: vm migrate v2 h1, mentions: [MIGRATED], within: 30s}
+  - wait: 3s
+  - qf: {say: vm migrate v2 h2, mentions: [MIGRATED], within: 30s}
+  - await-recovery: {vm: v2, is: running, on: h2}
 expect:
   fenced: [h3]
