@@ -7,6 +7,7 @@ import io.quorumfence.lab.ground.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +43,7 @@ class ScenarioReaderTest {
         assertThat(scenario.steps()).extracting(Step::name).containsExactly("power-off", "ask", "together");
         assertThat(scenario.checks()).extracting(Check::key).containsExactly("decision", "order");
         assertThat(scenario.lossStep()).isEqualTo("power-off");
-        assertThat(scenario.budgetMs()).isEqualTo(15_000);
+        assertThat(Duration.ofMillis(scenario.budgetMs())).isEqualTo(Slack.addTo(Duration.ofSeconds(15)));
     }
 
     /** What stands in the file, what is put in its place, and the line and word of the complaint. */
