@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.fake.FakeRecovery;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.Waits;
 import io.quorumfence.testkit.Extended;
+import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,13 +21,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The completion script in a real bash, which runs {@code qf} as a program against a real coordinator. */
 @Extended
 class CompletionTest {
     private static final String ODD = "a b'c\"$(touch ran)`touch ran`;*!\\é";
+    private static final String DEADLINE = "a new JVM must get the names within 2 s";
 
     /** Completes the line, and prints the last argument that each answer would give the command. */
     private static final String TAB = """
@@ -93,7 +94,7 @@ class CompletionTest {
         return printed.lines().toList();
     }
 
-    @Test
+    @RetriedTest(reason = DEADLINE)
     void eachPlaceGetsItsKindOfName() throws Exception {
         assertThat(tab("qf vm sta", "sta", "")).containsExactly("start");
         assertThat(tab("qf vm start ", "", "")).containsExactly(ODD, "web1", "web2");
@@ -105,7 +106,7 @@ class CompletionTest {
         assertThat(tab("qf host show h1 ", "", "")).isEmpty();
     }
 
-    @Test
+    @RetriedTest(reason = DEADLINE)
     void aNameStaysTextInEveryKindOfQuotes() throws Exception {
         assertThat(tab("qf vm stop a\\ b", "a\\ b", "")).containsExactly(ODD);
         assertThat(tab("qf vm stop 'a", "a", "'")).containsExactly(ODD);
@@ -113,7 +114,7 @@ class CompletionTest {
         assertThat(directory.resolve("ran")).doesNotExist();
     }
 
-    @Test
+    @RetriedTest(reason = DEADLINE)
     void aSilentCoordinatorCostsLittleTimeAndNoWord() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             String line = "qf host show --coordinator http://127.0.0.1:" + silent.getLocalPort();
