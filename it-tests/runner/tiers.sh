@@ -196,9 +196,17 @@ beside() {
 }
 
 second_maven() {
-  (cd "$root" && nice -n 19 mvn -B -ntp "${second[@]}" </dev/null 2>&1) | whole_lines | tee "$1.log" |
+  (cd "$root" && with_lowest_priority mvn -B -ntp "${second[@]}" </dev/null 2>&1) | whole_lines | tee "$1.log" |
     follow_maven || true
   echo "$SECONDS" >"$1.ended"
+}
+
+# A kernel with autogroups shares the processors among sessions first, and each lab host is one. So nice alone would
+# leave the command as much as a host. Ctrl-C does not reach its own session, so it ends with this shell instead.
+with_lowest_priority() {
+  # shellcheck disable=SC2016 # for the inner shell
+  setpriv --pdeathsig TERM setsid nice -n 19 sh -c '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec "$@"' sh "$@" &
+  wait $!
 }
 
 maven() {

@@ -305,6 +305,22 @@ class LauncherTest {
     }
 
     @Test
+    void onlyTheSecondMavenGetsAnAutogroupOfTheLowestPriority() throws IOException {
+        assumeTrue(Files.exists(Path.of("/proc/self/autogroup")), "skipped: this kernel has no autogroups");
+        checkout.tool("nproc", "echo 2");
+        checkout.tool("mvn", """
+                [[ $* != *surefire-computing* ]] || cat /proc/self/autogroup >"$CALLS.group"
+                echo '[INFO] BUILD SUCCESS'""");
+
+        checkout.qf("test");
+
+        assumeTrue(checkout.callsOf("mvn").size() == 3, "skipped: this machine has less than 6 GiB of memory");
+        assertThat(Files.readString(directory.resolve("calls.group")))
+                .endsWith(" nice 19\n")
+                .isNotEqualTo(Files.readString(Path.of("/proc/self/autogroup")));
+    }
+
+    @Test
     void onTwoCoresTheFormattersOwnMavenFailsTheRun() {
         checkout.tool("nproc", "echo 2");
         checkout.tool("mvn", "[[ $* = *spotless:check* ]] && r=FAILURE; echo \"[INFO] BUILD ${r:-SUCCESS}\"");

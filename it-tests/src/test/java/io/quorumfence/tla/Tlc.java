@@ -36,7 +36,7 @@ final class Tlc {
 
     private static final Path SPECS = Path.of("src", "test", "tla");
     private static final Path WORK = Path.of("target", "tla");
-    private static final long LIMIT_MINUTES = 20;
+    private static final long LIMIT_MINUTES = 60; // beside a busy lab, TLC gets almost no processor time
     private static final Pattern VIOLATED = Pattern.compile("Error: (?:Invariant|Action property) (\\w+) is violated");
     private static final Pattern STATES = Pattern.compile("(\\d+) states generated, (\\d+) distinct states found, 0 ");
 
