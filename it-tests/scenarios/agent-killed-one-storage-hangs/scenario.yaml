@@ -18,7 +18,7 @@ expect:
   fenced: none
   self-fenced: none
   resets: none
-  renewed: {host: h1, of: kill-agent, seconds: 6} # the lease of profile fast
+  renewed: {host: h1, of: kill-agent, seconds: 6} # by the new agent; until then the stand-in keeps the lease
   writers: {v1: [h1]}
   writing: {v1: h1}
   invariants: {I1: ok, I5: ok, I8: ok}

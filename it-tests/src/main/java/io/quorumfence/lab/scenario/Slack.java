@@ -4,8 +4,8 @@ import io.quorumfence.lab.ground.Durations;
 import java.time.Duration;
 
 /**
- * Extra time on a scenario's {@code within} limits, from the environment variable {@code QF_LAB_SLACK}. Those limits
- * are figures for a quiet machine. Safety invariants get no slack.
+ * Extra time on a scenario's limits of speed, from the environment variable {@code QF_LAB_SLACK}. Those limits are
+ * figures for a quiet machine. Safety invariants get no slack.
  */
 final class Slack {
     private Slack() {}
