@@ -29,7 +29,8 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 @Command(name = "complete-names", hidden = true)
 final class NameCompletion extends Subcommand {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    /** Includes loading the HTTP client, which can take a new JVM more than 2 s on a busy host. */
+    private static final Duration LIMIT = Duration.ofSeconds(5);
 
     private final List<String> globalOptions = new ArrayList<>();
     private final List<String> positionals = new ArrayList<>();

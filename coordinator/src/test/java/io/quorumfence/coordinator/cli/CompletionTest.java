@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Extended
 class CompletionTest {
     private static final String ODD = "a b'c\"$(touch ran)`touch ran`;*!\\é";
-    private static final String DEADLINE = "a new JVM must get the names within 2 s";
+    private static final String DEADLINE = "a new JVM must get the names within 5 s";
 
     /** Completes the line, and prints the last argument that each answer would give the command. */
     private static final String TAB = """
@@ -120,7 +120,7 @@ class CompletionTest {
             String line = "qf host show --coordinator http://127.0.0.1:" + silent.getLocalPort();
             long begunNs = System.nanoTime();
             assertThat(tab(line + " ", "", "")).isEmpty();
-            assertThat(Duration.ofNanos(System.nanoTime() - begunNs)).isLessThan(Duration.ofSeconds(12));
+            assertThat(Duration.ofNanos(System.nanoTime() - begunNs)).isLessThan(Duration.ofSeconds(15));
             assertThat(tab(line + "," + cell.url() + " ", "", "")).containsExactly("h1", "h2", "h3");
         }
     }
