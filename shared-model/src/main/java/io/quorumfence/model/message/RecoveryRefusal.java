@@ -56,7 +56,7 @@ public enum RecoveryRefusal implements RefusalCode {
     HOST_BOOTING(
             "host-booting",
             "The VM's own host has rebooted and is not ready yet.",
-            "No action is needed. It gets 10 s."),
+            "No action is needed. After it has joined the cell, it gets 10 s."),
     START_ORDER(
             "start-order",
             "The VM waits for the VMs that it starts after.",

@@ -523,6 +523,9 @@ public final class Planner {
                     RecoveryRefusal.VM_LISTED.code(),
                     "a host lists it, and has not reported it running");
         }
+        if (pass.facts.host(entry.at().host()).hasRebooted() && !pass.facts.isListed(entry.vm())) {
+            return VmStatuses.awaitingBoot(entry);
+        }
         return Evacuations.staying(pass, entry, losses.running(pass, entry));
     }
 }

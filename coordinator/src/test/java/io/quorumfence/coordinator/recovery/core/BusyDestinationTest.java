@@ -159,7 +159,7 @@ class BusyDestinationTest {
     @Test
     void asksAgainAsSoonAsAHostListsAllItsVms() {
         rig.vm(H1);
-        rig.hosts.put(H2, new CellFacts.Host(Health.FIT, BOOT, true, Set.of(), false, DiskAlerts.NONE, false));
+        rig.hosts.put(H2, new CellFacts.Host(Health.FIT, BOOT, true, Set.of(), false, DiskAlerts.NONE, false, false));
         rig.verdict = new Verdict.Refuse(
                 Reason.SILENT_HOST_MAY_HAVE_IT, "incomplete", List.of(Evidence.of("h2", H2, "incomplete")));
         rig.run(25);

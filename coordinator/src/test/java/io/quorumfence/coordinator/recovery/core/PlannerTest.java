@@ -6,6 +6,7 @@ import static io.quorumfence.coordinator.recovery.core.PlannerRig.H3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.config.RecoverySettings;
+import io.quorumfence.coordinator.cell.core.DiskAlerts;
 import io.quorumfence.coordinator.cell.core.Reason;
 import io.quorumfence.coordinator.cell.core.StartQuestion;
 import io.quorumfence.coordinator.gate.core.Verdict;
@@ -83,6 +84,19 @@ class PlannerTest {
         rig.hosts.put(H3, new CellFacts.Host(Health.UNFIT, new UUID(0, 2), true, Set.of()));
         assertThat(rig.run(10)).isEmpty();
         assertThat(rig.destinations(1)).containsExactly(H2);
+    }
+
+    @Test
+    void aVmIsNotShownAsRunningWhileItsRebootedHostJoins() {
+        VmEntry vm = rig.vm(H3);
+        rig.hosts.put(
+                H3,
+                new CellFacts.Host(Health.UNFIT, PlannerRig.BOOT, true, Set.of(), false, DiskAlerts.NONE, true, true));
+
+        assertThat(rig.run(3)).isEmpty();
+
+        assertThat(rig.status(vm).phase()).isEqualTo(VmStatus.Phase.WAITING);
+        assertThat(rig.status(vm).code()).isEqualTo("host-booting");
     }
 
     @Test

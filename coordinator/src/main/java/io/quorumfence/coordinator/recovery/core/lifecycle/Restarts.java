@@ -207,11 +207,7 @@ public final class Restarts {
         } else if (pending.isEmpty() && isOwnHostBooting(pass, entry) && attempt.waitsForOwnHost(pass.nowNs)) {
             pass.placer.cell.reserve(entry, VmFailure.Kind.START, entry.at().host());
             attempt.cancel(pass);
-            waits.accept(VmStatuses.ofStart(
-                    entry,
-                    Phase.WAITING,
-                    RecoveryRefusal.HOST_BOOTING.code(),
-                    "its own host has booted and is not ready yet"));
+            waits.accept(VmStatuses.awaitingBoot(entry));
             return Optional.empty();
         }
         return Optional.of(demand.keeping(pending));

@@ -88,6 +88,14 @@ public final class VmStatuses {
         return ofStart(entry, Phase.WAITING, StartRefusal.THROTTLED.code(), "it waits for " + host + " to answer");
     }
 
+    public static VmStatus awaitingBoot(VmEntry entry) {
+        return ofStart(
+                entry,
+                Phase.WAITING,
+                RecoveryRefusal.HOST_BOOTING.code(),
+                "its own host has booted and is not ready yet");
+    }
+
     public static VmStatus migrating(VmEntry entry, HostId destination) {
         return VmStatus.of(entry, Phase.MIGRATING, "", "").to(destination);
     }

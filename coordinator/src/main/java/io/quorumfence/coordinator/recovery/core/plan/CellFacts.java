@@ -71,6 +71,7 @@ public record CellFacts(
      * @param lacksStorage whether it has lost the storage majority while another host has one
      * @param disks what its disk watch reports
      * @param listsAll false while its agent answers with an incomplete list
+     * @param hasRebooted its agent answers from another boot than {@code bootId}, so it has not joined yet
      */
     public record Host(
             Health health,
@@ -79,16 +80,17 @@ public record CellFacts(
             Set<VmId> vms,
             boolean lacksStorage,
             DiskAlerts disks,
-            boolean listsAll) {
+            boolean listsAll,
+            boolean hasRebooted) {
 
         /** A host whose storage works. */
         public Host(Health health, @Nullable UUID bootId, boolean answers, Set<VmId> vms) {
-            this(health, bootId, answers, vms, false, DiskAlerts.NONE, true);
+            this(health, bootId, answers, vms, false, DiskAlerts.NONE, true, false);
         }
 
         private Host without(Set<VmId> ended) {
             Set<VmId> left = vms.stream().filter(vm -> !ended.contains(vm)).collect(Collectors.toSet());
-            return new Host(health, bootId, answers, left, lacksStorage, disks, listsAll);
+            return new Host(health, bootId, answers, left, lacksStorage, disks, listsAll, hasRebooted);
         }
     }
 
@@ -221,14 +223,17 @@ public record CellFacts(
         Stream<VmId> vms = own.isPresent()
                 ? own.get().own().vms().stream().map(StatusMessage.Vm::vm)
                 : view.viewsOf(host).stream().flatMap(seen -> seen.view().vms().vms().stream());
+        UUID bootId = record.host(host).map(RecordMessage.RecordHost::bootId).orElse(null);
         return new Host(
                 health(view.assessment(host)),
-                record.host(host).map(RecordMessage.RecordHost::bootId).orElse(null),
+                bootId,
                 own.isPresent(),
                 vms.collect(Collectors.toSet()),
                 view.writerInsteadOf(host).isPresent(),
                 own.map(DiskAlerts::of).orElse(DiskAlerts.NONE),
-                own.map(status -> status.own().complete()).orElse(true));
+                own.map(status -> status.own().complete()).orElse(true),
+                own.filter(status -> bootId != null && !bootId.equals(status.bootId()))
+                        .isPresent());
     }
 
     private static Health health(HostAssessment host) {
