@@ -16,15 +16,18 @@ class NotificationsTest {
             kvm1 failed at TIME.
             It ran vm1. The outcome follows in another message.
             Next step: Wait, and do not start its VMs by hand.
+            The cell is critical: kvm1 failed N s ago. 1 VM restarts in about N s.
             As of TIME, id cell1.host-failed.kvm1-N.1
             [cell1] RECOVERED: kvm1 failed, 1 VM is running again
             kvm1 failed at TIME. kvm1 is fenced: its watchdog deadline passed.
             1 VM is running again after N s: vm1 on HOST.
             Next step: Boot kvm1 when it is ready. It rejoins by itself.
+            The cell is degraded: kvm1 failed N s ago and is fenced. 1 VM moved.
             As of TIME, id cell1.host-failed.kvm1-N.2
             [cell1] RESOLVED: kvm1 is back
             kvm1 is back. It had been away since TIME.
             Next step: Run qf host return kvm1 to bring back 1 VM that left it.
+            The cell is healthy: All 3 hosts are up. 3 VMs are running.
             As of TIME, id cell1.host-failed.kvm1-N.3
             """;
 
@@ -111,7 +114,8 @@ class NotificationsTest {
         return text.replaceAll("\n+", "\n")
                 .replaceAll("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d \\w+", "TIME")
                 .replaceAll(" kvm1 (has stopped sending|is being fenced).*| Restarts can begin in about \\d+ s\\.", "")
-                .replaceAll("after \\d+ (s|min): vm1 on kvm[23]", "after N s: vm1 on HOST")
+                .replaceAll("\\d+ (s|min)\\b", "N s")
+                .replaceAll("vm1 on kvm[23]", "vm1 on HOST")
                 .replaceAll("kvm1-\\d+(\\.\\d)\\.\\w+", "kvm1-N$1");
     }
 }

@@ -27,8 +27,7 @@ class FiveSendersTest {
             h1 failed at TIME. h1 has stopped sending heartbeats on every storage and network.
             It ran db, mail, web1 and 2 more. Restarts can begin in about N s. The outcome follows in another message.
             Next step: Wait, and do not start its VMs by hand.
-            The cell is critical: h1 failed N s ago. 4 VMs restart in about N s, 1 will not be restarted. \
-            Next step: Wait, and do not start its VMs by hand.
+            The cell is critical: h1 failed N s ago. 4 VMs restart in about N s, 1 will not be restarted.
             As of TIME, id `lab1.host-failed.h1-1.1`
             lab1 CRITICAL: h1 failed, 2 VMs are down
             h1 failed at TIME. h1 is fenced: its watchdog deadline passed.
@@ -39,8 +38,7 @@ class FiveSendersTest {
             (failed 2 times on h2 and 2 times on h3). If its definition is the cause, run qf vm edit mail as root \
             on a host. Next step: Fix the cause that libvirt gives, then run qf vm retry mail.
             Next step: Boot h1 when it is ready. It rejoins by itself.
-            The cell is critical: h1 failed N s ago and is fenced. 3 VMs moved, 2 are down. \
-            Next step: Bring h1 back. The VM then starts there by itself.
+            The cell is critical: h1 failed N s ago and is fenced. 3 VMs moved, 2 are down.
             As of TIME, id `lab1.host-failed.h1-1.2`
             """;
 

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param unwritten the VMs that have just started, and have yet to complete a write
  * @param plannedStops as in {@link CellPicture}
  * @param shutdown as in {@link CellPicture}
- * @param account the cell's verdict, headline and next step in one line
+ * @param account the cell's verdict and headline in one line
+ * @param nextStep for that headline, or empty
  */
 public record CellReport(
         List<Incident> incidents,
@@ -45,7 +46,8 @@ public record CellReport(
         Set<String> unwritten,
         Set<String> plannedStops,
         Optional<String> shutdown,
-        String account) {
+        String account,
+        String nextStep) {
 
     public static CellReport of(CellPicture picture) {
         List<Alert> alerts = new ArrayList<>(picture.status().alerts());
@@ -94,8 +96,8 @@ public record CellReport(
                 picture.shutdown(),
                 Phrases.joined(
                         "The cell is " + picture.status().verdict().word() + ":",
-                        picture.status().headline(),
-                        Draft.nextStep(picture.status().nextStep())));
+                        picture.status().headline()),
+                picture.status().nextStep());
     }
 
     /** A coordinator that is cut off would otherwise report all other hosts as failed. */

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.notify.core;
 
 import io.quorumfence.coordinator.protocol.Notice.Content;
 import io.quorumfence.coordinator.protocol.Notice.Topic;
+import io.quorumfence.model.message.Phrases;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -42,8 +43,11 @@ record Draft(Topic topic, Content content, Duration delay) {
                 && Set.copyOf(told.vms()).containsAll(content.vms());
     }
 
-    /** With a further line, which is no part of its facts. */
-    Draft endingWith(String line) {
+    /** With a last line about the whole cell, which is no part of its facts and repeats no advice. */
+    Draft endingWith(CellReport cell) {
+        String step = nextStep(cell.nextStep());
+        boolean isSaid = content.lines().stream().anyMatch(said -> said.endsWith(step));
+        String line = Phrases.joined(cell.account(), isSaid ? "" : step);
         List<String> lines =
                 Stream.concat(content.lines().stream(), Stream.of(line)).toList();
         return new Draft(

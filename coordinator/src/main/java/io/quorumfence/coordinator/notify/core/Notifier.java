@@ -173,7 +173,7 @@ public final class Notifier {
         for (Draft draft : drafts(new Moment(cell, log, clock, wallMs))) {
             List<String> receivers = receiversOf(draft.topic());
             if (!log.says(draft, receivers) && isDue(draft, waiting) && writes) {
-                String id = log.append(draft.endingWith(cell.account()), receivers, wallMs);
+                String id = log.append(draft.endingWith(cell), receivers, wallMs);
                 // This host may be off within seconds.
                 if (!draft.topic().equals(ShutdownDrafts.SHUTDOWN)) {
                     writtenNs.put(id, awakeNs);

@@ -180,6 +180,7 @@ final class NotifierWorld {
                         Set.of(),
                         Set.of(),
                         Optional.empty(),
+                        "",
                         "");
             }
             CellReport seen = isBlind
@@ -193,6 +194,7 @@ final class NotifierWorld {
                             Set.of(),
                             Set.of(),
                             Optional.empty(),
+                            "",
                             "")
                     : all;
             for (Notifier.Send send : own.step(seen, wallMs(), TimeUnit.SECONDS.toNanos(nowS))) {
@@ -248,6 +250,7 @@ final class NotifierWorld {
                 Set.of(),
                 Set.of(),
                 Optional.empty(),
+                "",
                 "");
         for (int i = 0; i < seconds; i++) {
             nowS++;
