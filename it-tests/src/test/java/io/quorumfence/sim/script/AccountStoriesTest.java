@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.protocol.Health;
 import io.quorumfence.coordinator.protocol.HostCondition;
 import io.quorumfence.coordinator.protocol.HostState;
 import io.quorumfence.coordinator.protocol.VmRef;
+import io.quorumfence.coordinator.recovery.core.plan.VmStatus;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -88,6 +89,31 @@ class AccountStoriesTest {
                 .last()
                 .asString()
                 .startsWith("The cell is critical: No host reaches");
+    }
+
+    @Test
+    void theVmOfARebootedHostThatCannotJoinIsNotRunning() {
+        List.of(1, 2, 3).forEach(host -> cell.stage.hangStorages(host, 1));
+        cell.h(1).powerOff("a power cycle");
+        cell.h(1).powerOn();
+        pass(30);
+        assertThat(reports.status().vmCounts().running()).isEqualTo(2);
+        assertThat(cell.coordinator.planner().statuses())
+                .filteredOn(vm -> vm.vm().equals(RecoveryStage.VM))
+                .extracting(VmStatus::code)
+                .containsExactly("host-booting");
+    }
+
+    @Test
+    void aMessageGivesEachAdviceOnce() {
+        cell.failOver();
+        pass(30);
+        assertThat(reports.notices)
+                .isNotEmpty()
+                .allSatisfy(
+                        notice -> assertThat(String.join("\n", notice.content().lines()))
+                                .contains("The cell is ")
+                                .containsOnlyOnce("Next step: "));
     }
 
     @Test

@@ -182,6 +182,14 @@ public final class CellView {
         return hasAgents() && all.stream().noneMatch(status -> readsStorage(status, isLost ? 0 : SLOW_ROUNDS));
     }
 
+    /** Whether the host's agent answers from another boot than the record shows, because it has yet to join. */
+    public boolean hasRebooted(HostId host) {
+        return record().flatMap(known -> known.host(host))
+                .map(RecordMessage.RecordHost::bootId)
+                .flatMap(recorded -> recent(host).filter(own -> !recorded.equals(own.bootId())))
+                .isPresent();
+    }
+
     /** Whether an agent that answers has an operator's order to disable Quorumfence. */
     public boolean isDisabled() {
         return recent.values().stream().anyMatch(answer -> answer.status().isDisabled());

@@ -295,11 +295,12 @@ public final class VmConditions {
     }
 
     private boolean hasRebooted(VmEntry entry) {
-        return view.record()
-                .flatMap(record -> record.host(entry.at().host()))
-                .map(RecordMessage.RecordHost::bootId)
-                .filter(bootId -> !bootId.equals(entry.at().bootId()))
-                .isPresent();
+        return view.hasRebooted(entry.at().host())
+                || view.record()
+                        .flatMap(record -> record.host(entry.at().host()))
+                        .map(RecordMessage.RecordHost::bootId)
+                        .filter(bootId -> !bootId.equals(entry.at().bootId()))
+                        .isPresent();
     }
 
     private VmCondition listed(VmRef vm, Place place, String libvirtState, @Nullable VmStatus status) {

@@ -223,17 +223,15 @@ public record CellFacts(
         Stream<VmId> vms = own.isPresent()
                 ? own.get().own().vms().stream().map(StatusMessage.Vm::vm)
                 : view.viewsOf(host).stream().flatMap(seen -> seen.view().vms().vms().stream());
-        UUID bootId = record.host(host).map(RecordMessage.RecordHost::bootId).orElse(null);
         return new Host(
                 health(view.assessment(host)),
-                bootId,
+                record.host(host).map(RecordMessage.RecordHost::bootId).orElse(null),
                 own.isPresent(),
                 vms.collect(Collectors.toSet()),
                 view.writerInsteadOf(host).isPresent(),
                 own.map(DiskAlerts::of).orElse(DiskAlerts.NONE),
                 own.map(status -> status.own().complete()).orElse(true),
-                own.filter(status -> bootId != null && !bootId.equals(status.bootId()))
-                        .isPresent());
+                view.hasRebooted(host));
     }
 
     private static Health health(HostAssessment host) {
