@@ -58,15 +58,19 @@ record ConfigFile(RemoteShell shell, CellFile.Host host, String service) {
     }
 
     /**
-     * Replaces the file, unless it has changed since it was read or the host's program refuses the new one.
+     * Replaces the file, unless it has changed since it was read or the host's program refuses the new one. The
+     * same change by another command is no conflict: the last script of a killed command can end that late.
      *
      * @param edited the old file stays as {@code .edited}, which the next change does not replace, not as {@code .old}
      */
     void replace(String before, Settings wanted, boolean edited) {
-        if (!read().equals(before)) {
+        String text = GeneratedFiles.dump(service, wanted.tree());
+        String present = read();
+        if (present.equals(before)) {
+            write(text, edited ? "edited" : "old");
+        } else if (!present.equals(text)) {
             throw new StartException(host.id() + ": " + path() + " has changed meanwhile");
         }
-        write(GeneratedFiles.dump(service, wanted.tree()), edited ? "edited" : "old");
     }
 
     /** Changes the text of the file and of its copy, so that comments stay. */

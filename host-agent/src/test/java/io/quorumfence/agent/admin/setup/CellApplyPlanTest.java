@@ -194,6 +194,21 @@ class CellApplyPlanTest {
         assertThat(cell.restarts).containsExactly("h1");
     }
 
+    /** A script that a killed command has sent goes on, and can end after the next command has read the file. */
+    @Test
+    void theSameChangeByAnEarlierCommandDoesNotStopIt() throws IOException {
+        CellFile file = FakeCell.parse("cell.yaml", FILE + "agent: {rho: 9}");
+        String before = Files.readString(cell.file("h2", "agent.yaml"));
+        ConfigFile config = new ConfigFile(cell, file.host("h2"), "agent");
+        Settings wanted = Settings.parse(before + "rho: 9\n").orElseThrow();
+        config.replace(before, wanted, true);
+
+        config.replace(before, wanted, true);
+
+        assertThat(cell.file("h2", "agent.yaml")).content().contains("rho: 9");
+        assertThat(cell.file("h2", "agent.yaml.edited")).hasContent(before);
+    }
+
     @Test
     @Nightly
     void aReinstalledHostGetsItsOwnSettings() throws IOException {
