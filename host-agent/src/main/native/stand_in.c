@@ -116,6 +116,8 @@ static void step(size_t plane, size_t peer, struct span datagram) {
     if (orders.kill != 0 && host_kill_agent(&host, &view, orders.kill))
         tell("<3>The agent hangs. The stand-in killed it, so that systemd starts the next one.\n");
     speak(orders.speak, &view);
+    if (!orders.speak)
+        changes_rest(&changes);
     if (!orders.speak || !host_note(&host, &view, &orders, core.brief.peers[peer].host.name))
         return;
     if (orders.extends)

@@ -205,6 +205,11 @@ bool changes_tick(struct change_watch *watch, const char *run) {
     return is_news;
 }
 
+void changes_rest(struct change_watch *watch) {
+    if (watch->child > 0 && waitpid(watch->child, NULL, WNOHANG) != 0)
+        watch->child = 0;
+}
+
 void changes_keep(int run, struct span peer, struct span words) {
     (void)mkdirat(run, KEPT, 0700);
     for (struct reader from = {words, false}; from.rest.length > 0 && !from.bad;) {

@@ -27,6 +27,9 @@ struct change_watch {
  * because a disk can hang. */
 bool changes_tick(struct change_watch *watch, const char *run);
 
+/* Call it while the stand-in does not speak. It reaps a look that has ended since, and drops what that found. */
+void changes_rest(struct change_watch *watch);
+
 /* Keeps the words of a peer's report for this host's next agent. */
 void changes_keep(int run, struct span peer, struct span words);
 

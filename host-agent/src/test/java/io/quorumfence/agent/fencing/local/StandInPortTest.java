@@ -38,6 +38,7 @@ import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StandInCodec;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -184,6 +185,24 @@ class StandInPortTest {
         assertThat(keeper.words().expiryNs())
                 .as("an informed core has the last word")
                 .isEqualTo(first.expiryNs());
+    }
+
+    @Test
+    void aLookAtTheVmsThatOutlastsItsDutyLeavesNoZombie() throws Exception {
+        Path list = run.resolve("watched-vms");
+        assertThat(new ProcessBuilder("mkfifo", list.toString()).start().waitFor())
+                .isZero();
+        stallOn("127.0.0.1");
+        awaitRound(any -> true);
+        // The FIFO opens when the look has begun, and the look ends when it closes.
+        try (OutputStream writer = Files.newOutputStream(list)) {
+            port.handOver(new LocalCommand.BriefStandIn(Optional.empty()));
+            Thread.sleep(500); // several ticks, after which it no longer speaks
+            writer.write('\n');
+        }
+
+        Await.until("no child is left", () -> standIn.children().findAny().isEmpty());
+        assertThat(standIn.isAlive()).isTrue();
     }
 
     @Test
