@@ -39,11 +39,10 @@ record AnswerExpectation(
         List<String> reasons = keys.texts("reason", List.of());
         List<String> mentions = keys.texts("mentions", List.of());
         Optional<Keys> within = keys.find("within").map(value -> value.keys("within"));
-        Optional<Duration> limit = within.map(
-                span -> Duration.ofMillis(Math.round(1000 * span.need("seconds").decimal())));
+        Optional<Duration> limit = within.map(Slack::limitOf);
         String of = within.map(span -> span.text("of")).orElse("");
         within.ifPresent(Keys::end);
-        return new AnswerExpectation(verdicts, reasons, mentions, limit.map(Slack::addTo), of);
+        return new AnswerExpectation(verdicts, reasons, mentions, limit, of);
     }
 
     boolean isEmpty() {

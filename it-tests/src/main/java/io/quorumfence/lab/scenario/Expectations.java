@@ -6,7 +6,6 @@ import io.quorumfence.check.Evidence.Write;
 import io.quorumfence.check.Finding;
 import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.lab.watch.DiskWatch;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -272,9 +271,7 @@ final class Expectations {
         Keys keys = value.keys("renewed");
         String host = cast.host(keys.need("host"));
         String of = keys.text("of");
-        Duration limit =
-                Duration.ofMillis(Math.round(1000 * keys.need("seconds").decimal()));
-        double seconds = Slack.addTo(limit).toMillis() / 1000.0;
+        double seconds = Slack.limitOf(keys).toMillis() / 1000.0;
         keys.end();
         check("renewed", outcome -> {
             long from = outcome.stage().moment(of).orElse(Long.MAX_VALUE);

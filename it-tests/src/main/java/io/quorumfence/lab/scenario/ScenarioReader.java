@@ -228,10 +228,7 @@ final class ScenarioReader {
         if (!stepNames.contains(of.text())) {
             throw of.wrong("no step is named '" + of.text() + "'; there are " + stepNames);
         }
-        long budgetMs = Math.round(1000 * within.get().need("seconds").decimal());
-        return allowed
-                ? new Promise(
-                        of.text(), Slack.addTo(Duration.ofMillis(budgetMs)).toMillis())
-                : new Promise(of.text(), 0);
+        long budgetMs = Slack.limitOf(within.get()).toMillis();
+        return new Promise(of.text(), allowed ? budgetMs : 0);
     }
 }

@@ -10,6 +10,11 @@ import java.time.Duration;
 final class Slack {
     private Slack() {}
 
+    /** The limit in a mapping's key {@code seconds}, with the slack. */
+    static Duration limitOf(Keys keys) {
+        return addTo(Duration.ofMillis(Math.round(1000 * keys.need("seconds").decimal())));
+    }
+
     static Duration addTo(Duration limit) {
         String text = System.getenv("QF_LAB_SLACK");
         try {
