@@ -56,7 +56,7 @@ public enum RecoveryRefusal implements RefusalCode {
     HOST_BOOTING(
             "host-booting",
             "The VM's own host has rebooted and is not ready yet.",
-            "No action is needed. After it has joined the cell, it gets 10 s."),
+            "After it has joined the cell, it gets 10 s. If it does not join, run qf doctor."),
     START_ORDER(
             "start-order",
             "The VM waits for the VMs that it starts after.",
