@@ -39,7 +39,8 @@ class KernelDrbd9Test {
             }
             END
             [ $(hostname) = kvm1 ] || { lvcreate -y -L 1G -n r0 local; drbdadm create-md --force r0; }
-            systemctl enable --now drbd""";
+            systemctl enable --now drbd
+            sync""";
     /** Puts a disk below the replica that serves one request of up to 256 KiB at a time, in 50 ms. */
     private static final String SLOW_DISK = """
             modprobe --remove loop

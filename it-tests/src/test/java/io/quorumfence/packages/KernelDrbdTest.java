@@ -122,8 +122,10 @@ class KernelDrbdTest {
         cell.awaitRecovery(vm, "DRBD has no quorum rule");
     }
 
+    /** Flushes the script's files, because a power loss may follow within seconds. */
     private void onBoth(String script) {
-        LabBoot.together(List.of(() -> second.run(script), () -> third.run(script)));
+        String flushed = script + "\nsync";
+        LabBoot.together(List.of(() -> second.run(flushed), () -> third.run(flushed)));
     }
 
     /** The first match of the pattern's group in that section of the manual. */
