@@ -1,5 +1,6 @@
 package io.quorumfence.agent.storage;
 
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.StorageSpec;
@@ -61,6 +62,18 @@ public final class StorageReader {
     public StorageReading read(StorageSpec storage, Depth depth) throws InterruptedException {
         return within(
                 storage, worker -> quietly(worker, storage, depth, true), why -> StorageReading.failed(storage, why));
+    }
+
+    /** Reads them side by side, so that several storages that hang cost the limit once. The readings are in order. */
+    public List<StorageReading> readAll(List<StorageSpec> storages, Depth depth) {
+        return Parallel.map(storages, storage -> {
+            try {
+                return read(storage, depth);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return StorageReading.failed(storage, "the reading was interrupted");
+            }
+        });
     }
 
     /** The record, with no look at the path from this process: a thread that hangs on a mount keeps it from ending. */

@@ -13,7 +13,6 @@ import io.quorumfence.agent.storage.StorageReader;
 import io.quorumfence.agent.storage.StorageReading;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.CellConfig;
-import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.wire.Layout;
 import io.quorumfence.wire.MacKeys;
@@ -89,17 +88,16 @@ public final class StorageInit extends Subcommand {
         new StorageFormatter(plan, keys, Natives.directory(), made(all.run()), out()::println).format();
     }
 
-    private Layout defaults(CellConfig cell, Set<StorageId> chosen, MacKeys keys) throws InterruptedException {
+    private Layout defaults(CellConfig cell, Set<StorageId> chosen, MacKeys keys) {
         if (format != null && format != 1 && format != 2) {
             throw new IllegalArgumentException("--format is 1 or 2, not " + format);
         }
         StorageReader reader = new StorageReader(keys, Natives.directory(), READ_LIMIT);
-        List<StorageReading> others = new ArrayList<>();
-        for (StorageSpec storage : cell.storages()) {
-            if (!chosen.contains(storage.id())) {
-                others.add(reader.read(storage, StorageReader.Depth.RECORD));
-            }
-        }
+        List<StorageReading> others = reader.readAll(
+                cell.storages().stream()
+                        .filter(storage -> !chosen.contains(storage.id()))
+                        .toList(),
+                StorageReader.Depth.RECORD);
         int hosts = Math.max(Layout.CAPACITY_DEFAULT, cell.members().size());
         return StorageReading.roomiest(others)
                 .filter(theirs -> format == null || format == theirs.format())

@@ -1,9 +1,9 @@
 package io.quorumfence.agent.admin.cli;
 
 import io.quorumfence.agent.admin.doctor.AgentPages;
-import io.quorumfence.agent.admin.doctor.Parallel;
 import io.quorumfence.agent.config.AgentConfig;
 import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.Member;
 import io.quorumfence.model.CellSwitch;

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.admin.doctor;
 
 import io.quorumfence.agent.config.AgentConfig;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.agent.host.ProgramRun;
 import io.quorumfence.agent.host.StartException;
 import io.quorumfence.config.CellConfig;

@@ -21,7 +21,7 @@ public final class StorageChecks {
 
     private StorageChecks() {}
 
-    static List<Finding> of(AgentConfig config) throws InterruptedException {
+    static List<Finding> of(AgentConfig config) {
         List<Finding> findings = new ArrayList<>();
         unusable(config)
                 .forEach((id, why) -> findings.add(Finding.fail(
@@ -32,12 +32,12 @@ public final class StorageChecks {
     }
 
     /** The storages that do not show this cell here, each with the reason. */
-    public static Map<StorageId, String> unusable(AgentConfig config) throws InterruptedException {
+    public static Map<StorageId, String> unusable(AgentConfig config) {
         CellConfig cell = config.cell();
         StorageReader reader = new StorageReader(Secrets.macKeys(config.security()), Natives.directory(), LIMIT);
         Map<StorageId, String> unusable = new LinkedHashMap<>();
-        for (StorageSpec storage : cell.storages()) {
-            StorageReading reading = reader.read(storage, StorageReader.Depth.RECORD);
+        for (StorageReading reading : reader.readAll(cell.storages(), StorageReader.Depth.RECORD)) {
+            StorageSpec storage = reading.storage();
             Optional<String> why = reading.isReady()
                     ? reading.found()
                             .flatMap(header -> header.whyUnfit(

@@ -2,8 +2,8 @@ package io.quorumfence.agent.admin.setup;
 
 import io.quorumfence.agent.admin.doctor.Finding;
 import io.quorumfence.agent.admin.doctor.HostReport;
-import io.quorumfence.agent.admin.doctor.Parallel;
 import io.quorumfence.agent.admin.doctor.SettingsDrift;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.agent.host.StartException;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;

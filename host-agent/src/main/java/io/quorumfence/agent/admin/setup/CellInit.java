@@ -1,6 +1,6 @@
 package io.quorumfence.agent.admin.setup;
 
-import io.quorumfence.agent.admin.doctor.Parallel;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.config.Reaction;
 import io.quorumfence.config.StorageSpec;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.quorumfence.agent.admin.setup;
 
-import io.quorumfence.agent.admin.doctor.Parallel;
 import io.quorumfence.agent.config.AgentConfig;
 import io.quorumfence.agent.config.Secrets;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.agent.vm.StoredCatalog;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;

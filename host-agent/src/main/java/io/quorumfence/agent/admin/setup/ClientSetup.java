@@ -1,7 +1,7 @@
 package io.quorumfence.agent.admin.setup;
 
 import io.netty.util.NetUtil;
-import io.quorumfence.agent.admin.doctor.Parallel;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.agent.host.StartException;
 import io.quorumfence.config.TokenLists;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.quorumfence.agent.admin.setup;
 
 import io.quorumfence.agent.admin.doctor.Finding;
-import io.quorumfence.agent.admin.doctor.Parallel;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.agent.host.StartException;
 import io.quorumfence.agent.libvirt.MigrationRoute;
 import io.quorumfence.model.recovery.RecoveryCalls.Transport;

@@ -1,6 +1,6 @@
 package io.quorumfence.agent.admin.setup;
 
-import io.quorumfence.agent.admin.doctor.Parallel;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.agent.host.ProgramRun;
 import io.quorumfence.agent.host.StartException;
 import io.quorumfence.model.HostId;

@@ -1,6 +1,6 @@
 package io.quorumfence.agent.admin.setup;
 
-import io.quorumfence.agent.admin.doctor.Parallel;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.record.StorageList;

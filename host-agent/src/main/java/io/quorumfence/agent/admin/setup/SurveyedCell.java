@@ -1,7 +1,7 @@
 package io.quorumfence.agent.admin.setup;
 
-import io.quorumfence.agent.admin.doctor.Parallel;
 import io.quorumfence.agent.admin.setup.AgentView.Standing;
+import io.quorumfence.agent.host.Parallel;
 import io.quorumfence.agent.host.StartException;
 import io.quorumfence.model.HostId;
 import java.util.Comparator;

@@ -78,15 +78,8 @@ public final class RecordCommand implements Runnable {
         }
     }
 
-    private static RecordPicture picture(RecordOptions options, StorageReader.Depth depth) throws InterruptedException {
-        return RecordPicture.of(options.read(depth), () -> {
-            try {
-                return options.read(StorageReader.Depth.RECORD);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new StartException("interrupted", e);
-            }
-        });
+    private static RecordPicture picture(RecordOptions options, StorageReader.Depth depth) {
+        return RecordPicture.of(options.read(depth), () -> options.read(StorageReader.Depth.RECORD));
     }
 
     private static int code(RecordPicture picture) {
@@ -102,7 +95,7 @@ public final class RecordCommand implements Runnable {
         private RecordOptions options = new RecordOptions();
 
         @Override
-        int run(PrintWriter out) throws InterruptedException {
+        int run(PrintWriter out) {
             RecordPicture picture = picture(options, StorageReader.Depth.RECORD);
             RecordScreen screen = new RecordScreen(picture);
 
@@ -117,7 +110,7 @@ public final class RecordCommand implements Runnable {
         private RecordOptions options = new RecordOptions();
 
         @Override
-        int run(PrintWriter out) throws InterruptedException {
+        int run(PrintWriter out) {
             RecordPicture picture = picture(options, StorageReader.Depth.ALL);
 
             (options.wantsJson() ? RecordJson.verify(picture) : new RecordScreen(picture).verify())

@@ -61,15 +61,10 @@ final class RecordOptions {
         return json;
     }
 
-    /** Reads every storage, one after the other. */
-    List<StorageReading> read(StorageReader.Depth depth) throws InterruptedException {
+    List<StorageReading> read(StorageReader.Depth depth) {
         Optional<AgentConfig> all = configuration();
         StorageReader reader = new StorageReader(keys(all), Natives.directory(), Duration.ofSeconds(limitSeconds));
-        List<StorageReading> readings = new ArrayList<>();
-        for (StorageSpec spec : specs(all)) {
-            readings.add(reader.read(spec, depth));
-        }
-        return readings;
+        return reader.readAll(List.copyOf(specs(all)), depth);
     }
 
     private Optional<AgentConfig> configuration() {

@@ -25,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,12 +64,11 @@ final class RecordRepair extends RecordCommand.Change {
         StorageSpec chosen = chosen(all.cell());
         MacKeys keys = Secrets.macKeys(all.security());
         StorageReader reader = new StorageReader(keys, Natives.directory(), LIMIT);
-        List<StorageReading> others = new ArrayList<>();
-        for (StorageSpec storage : all.cell().storages()) {
-            if (!storage.equals(chosen)) {
-                others.add(reader.read(storage, StorageReader.Depth.RECORD));
-            }
-        }
+        List<StorageReading> others = reader.readAll(
+                all.cell().storages().stream()
+                        .filter(storage -> !storage.equals(chosen))
+                        .toList(),
+                StorageReader.Depth.RECORD);
         RecordPicture picture = RecordPicture.of(others, () -> others);
         Optional<String> why = whyNot(picture, all.cell());
         if (why.isPresent()) {

@@ -1,13 +1,12 @@
-package io.quorumfence.agent.admin.doctor;
+package io.quorumfence.agent.host;
 
-import io.quorumfence.agent.host.Threads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 
-/** Does blocking work for several hosts at once, so that an operator's command does not wait for each in turn. */
+/** Does blocking work for several hosts or storages at once, so that a command does not wait for each in turn. */
 public final class Parallel {
     /** Below the ten unauthenticated connections that sshd accepts by default, should all go to one host. */
     private static final int WIDTH = 8;
@@ -21,7 +20,7 @@ public final class Parallel {
 
     /** The same for so many items at once. */
     public static <T, R> List<R> map(List<T> items, int width, Function<T, R> work) {
-        ExecutorService threads = Threads.queueing("hosts", width);
+        ExecutorService threads = Threads.queueing("parallel", width);
         try {
             List<CompletableFuture<R>> results = items.stream()
                     .map(item -> CompletableFuture.supplyAsync(() -> work.apply(item), threads))
