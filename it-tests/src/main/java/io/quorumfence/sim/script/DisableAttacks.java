@@ -95,6 +95,7 @@ final class DisableAttacks {
         must(cell, cell.h(1).boots == boots, "h1 is reset");
         tell(cell, ON, 1, 2, 3);
         cell.mustKeepVms(10_000, 1, 2, 3);
+        cell.stage.cell.bootFloorNs = 60_000 * SimCell.MILLI; // or the VM may start on h1 again
         cell.h(1).freeze(60_000 * SimCell.MILLI, false);
         cell.mustMove(1, 30_000);
     }

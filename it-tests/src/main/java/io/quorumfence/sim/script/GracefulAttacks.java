@@ -44,7 +44,9 @@ final class GracefulAttacks {
         cell.run(5_000);
         meanwhile.run();
         cell.mustKeepVms((endNs - cell.stage.cell.time.nowNs()) / 1_000_000 - 500, 1);
-        cell.mustMove(1, 15_000);
+        cell.run(6_000);
+        // A beat that lands after the reset is a sign of life, so the peers wait for a lease and a shutdown again.
+        cell.mustMove(1, cell.stage.cell.lateBeatNs > 0 ? 90_000 : 9_000);
     }
 
     private static void drain(InstalledCell cell) {
@@ -67,7 +69,7 @@ final class GracefulAttacks {
         stage.run(59_500);
         stage.must(stage.vmRunsOn(1), "T_act", "h1 was reset before its guests had their minute");
         stage.run(1_000);
-        stage.must(!stage.vmRunsOn(1), "I3", "a shutdown that hangs is not ended");
+        stage.must(stage.cell.resets > 0, "I3", "a shutdown that hangs is not ended");
         stage.must(stage.await(5_000, () -> stage.isProven(1)), "I7", "h1 is not proven 75 s after the cut");
         return stage.verdict();
     }

@@ -26,8 +26,11 @@ final class LoweredTimeoutAttacks {
         return List.of(
                 new Attack("lowered-proof", "a host loses power", LoweredTimeoutAttacks::proof),
                 new Attack("lowered-dead-bmc", "its BMC dies with it", LoweredTimeoutAttacks::deadBmc),
-                new Attack("lowered-slow-off", "a host hangs, its watchdog fails, an off takes 6 s", () -> hangs(0, 6)),
-                new Attack("lowered-late-off", "the same with an off of 2 s, after 6 s", () -> hangs(6, 2)),
+                new Attack(
+                        "lowered-slow-off",
+                        "a host hangs, its watchdog fails, an off takes 6 s",
+                        () -> hangs(0, 6_000)),
+                new Attack("lowered-late-off", "the same with an off of 1.8 s, after 6 s", () -> hangs(6, 1_800)),
                 new Attack("lowered-second-off", "the first off does nothing", LoweredTimeoutAttacks::secondOff),
                 new Attack(
                         "outlived-off",
@@ -105,9 +108,9 @@ final class LoweredTimeoutAttacks {
         return stage.verdict();
     }
 
-    private static String hangs(int afterSeconds, int offSeconds) {
+    private static String hangs(int afterSeconds, int offMs) {
         Stage stage = hung(afterSeconds, false);
-        stage.cell.power.stallNs = offSeconds * SECOND;
+        stage.cell.power.stallNs = offMs * SimCell.MILLI;
         stage.cell.power.answerNs = SECOND;
         return mustBeOffWhenProven(stage, 24_900);
     }

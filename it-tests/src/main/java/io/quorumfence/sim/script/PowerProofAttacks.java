@@ -95,7 +95,8 @@ final class PowerProofAttacks {
         stage.powerOff(1);
         stage.must(
                 stage.await(6_000, () -> stage.isSuspectedBy(1, 2) && stage.isSuspectedBy(1, 3)), "I7", "no suspicion");
-        DefaultCell.mustBeProven(stage, 1, 1_400);
+        // A beat that lands after the power loss can leave no time to prepare the ballot.
+        DefaultCell.mustBeProven(stage, 1, stage.cell.lateBeatNs > 0 ? 2_150 : 1_400);
         cell.mustMove(1, 2_400);
     }
 
