@@ -85,6 +85,7 @@ class KernelDrbdTest {
 
         long written = cell.counts(second, DISK).writes();
         second.powerOff();
+        cell.awaitPage("/v1/status", "\"state\":\"fenced\"");
         cell.awaitRecovery("mover", "blocked");
         cell.host(1).run("qf vm retry mover --force");
         cell.awaitWriting(third, "mover");
