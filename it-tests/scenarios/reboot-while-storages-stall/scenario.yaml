@@ -1,4 +1,5 @@
 tier: nightly
+storages: 3
 recovery: restart
 settings: {hook: {mode: enforce}}
 vms: [{name: v1, on: h1}, {name: v2, on: h2}]
