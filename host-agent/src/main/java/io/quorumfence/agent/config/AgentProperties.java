@@ -27,6 +27,7 @@ public final class AgentProperties {
     static final String COOLDOWN = "kvm.heartbeat.fence.cooldown.seconds";
     static final String REACTION = "reboot.host.and.alert.management.on.heartbeat.timeout";
 
+    private static final String EVENTS = "libvirt.events.enabled";
     private static final String SCRIPTS = "kvm.scripts.dir";
     private static final List<String> KEYS = List.of(ACTION, FAILURES, COOLDOWN, REACTION, SCRIPTS);
     private static final List<SelfFenceAction> ACTIONS = List.of(
@@ -55,8 +56,21 @@ public final class AgentProperties {
 
     /** @throws StartException when it cannot be read */
     public static AgentProperties read(Path path) {
+        return read(path, KEYS);
+    }
+
+    /**
+     * Whether CloudStack learns of a stopped VM from libvirt's event. That key is no part of the agent's configuration.
+     *
+     * @throws StartException when the file cannot be read
+     */
+    public static boolean enablesEvents(Path path) {
+        return read(path, List.of(EVENTS)).flag(EVENTS).map(Given::value).orElse(false);
+    }
+
+    private static AgentProperties read(Path path, List<String> keys) {
         try {
-            return of(String.valueOf(path.getFileName()), TextFile.read(path));
+            return of(String.valueOf(path.getFileName()), TextFile.read(path), keys);
         } catch (IOException e) {
             throw StartException.unreadable("cannot read " + Causes.ofFile(path, e), e);
         }
@@ -68,13 +82,17 @@ public final class AgentProperties {
     }
 
     public static AgentProperties of(String file, String text) {
+        return of(file, text, KEYS);
+    }
+
+    private static AgentProperties of(String file, String text, List<String> keys) {
         Map<String, Raw> found = new LinkedHashMap<>();
         List<String> lines = text.lines().toList();
         for (int first = 0, next; first < lines.size(); first = next) {
             next = endOfEntry(lines, first);
             String source = file + ":" + (first + 1);
-            Properties entry = entry(String.join("\n", lines.subList(first, next)), source);
-            KEYS.stream()
+            Properties entry = entry(String.join("\n", lines.subList(first, next)), source, keys);
+            keys.stream()
                     .filter(entry::containsKey)
                     .forEach(
                             key -> found.put(key, new Raw(entry.getProperty(key).strip(), source)));
@@ -96,10 +114,10 @@ public final class AgentProperties {
     }
 
     /** One entry at a time, because {@link Properties} keeps no line numbers. */
-    private static Properties entry(String text, String source) {
+    private static Properties entry(String text, String source, List<String> keys) {
         Properties entry = new Properties();
         try {
-            if (KEYS.stream().anyMatch(text::contains)) {
+            if (keys.stream().anyMatch(text::contains)) {
                 entry.load(new StringReader(text));
             }
         } catch (IOException | IllegalArgumentException e) {
@@ -176,7 +194,11 @@ public final class AgentProperties {
 
     /** False is CloudStack's bypass: the reaction is off. */
     Optional<Given<Boolean>> reaction() {
-        return given(REACTION, "must be true or false", text -> switch (text) {
+        return flag(REACTION);
+    }
+
+    private Optional<Given<Boolean>> flag(String key) {
+        return given(key, "must be true or false", text -> switch (text) {
             case "true", "yes", "y", "on", "1" -> Optional.of(true);
             case "false", "no", "n", "off", "0" -> Optional.of(false);
             default -> Optional.empty();

@@ -66,6 +66,12 @@ final class SettingChecks {
                         "CloudStack still resets this host when one storage is slow",
                         "replace its heartbeat scripts: docs/reference/cloudstack.md"));
             }
+            if (installed && !AgentProperties.enablesEvents(standard)) {
+                return Optional.of(Finding.note(
+                        "cloudstack",
+                        "its own reset is off, but it restarts a VM that the agent has stopped only minutes later",
+                        "set libvirt.events.enabled=true in " + standard + ", and restart cloudstack-agent"));
+            }
         } catch (StartException e) {
             return Optional.of(Finding.warn("cloudstack", String.valueOf(e.getMessage()), "correct " + standard));
         }

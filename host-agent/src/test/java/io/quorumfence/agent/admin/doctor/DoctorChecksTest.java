@@ -171,6 +171,23 @@ class DoctorChecksTest {
 
     @ParameterizedTest
     @CsvSource({
+        "'', NOTE",
+        "#libvirt.events.enabled=true, NOTE",
+        "libvirt.events.enabled=false, NOTE",
+        "libvirt.events.enabled = True, OK",
+        "libvirt.events.enabled=ture, WARN"
+    })
+    void notesThatCloudStackIgnoresLibvirtsEvents(String line, Finding.Level level, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("agent.properties"),
+                "reboot.host.and.alert.management.on.heartbeat.timeout=false\n" + line);
+        assertThat(SettingChecks.cloudStack(AgentProperties.none(), file).map(Finding::level))
+                .contains(level);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "vms\": [], vms\": [{\"vm\": \"00000000-0000-0000-0000-000000000002\"}], VMs run",
         "Complete\": true, Complete\": false, cannot be listed",
         "armed\": false, armed\": true, still armed",
