@@ -29,6 +29,8 @@ final class FailoverStepAttacks {
 
     private final RecoveryStage cell;
     private final Stage stage;
+    /** A proof by power can come before the coordinator has polled the suspicion, which leaves the gate no lead. */
+    private final long pollsMs;
 
     private FailoverStepAttacks(int hosts, boolean bmc) {
         List<CellConfig> configs = DefaultCell.configs(hosts, Profile.NORMAL, STOP_VMS, false).stream()
@@ -36,6 +38,7 @@ final class FailoverStepAttacks {
                 .toList();
         stage = bmc ? PowerAttacks.powered(configs, Duration.ofSeconds(1)) : new Stage(configs, 42);
         cell = new RecoveryStage(stage, SimOwners.Setup.PLAIN);
+        pollsMs = bmc ? 2_000 : 1_500;
     }
 
     static List<Attack> all() {
@@ -76,9 +79,9 @@ final class FailoverStepAttacks {
         long toldMs = awaitStart(stage.record().version());
         long took = stage.record().version() - before;
         long startMs = (stage.cell.time.nowNs() - provenNs) / SimCell.MILLI;
-        stage.must(toldMs <= 1_500 + 14 * latencyMs, "I7", "the VM starts " + toldMs + " ms after the proof is read");
+        stage.must(toldMs <= pollsMs + 14 * latencyMs, "I7", "the VM starts " + toldMs + " ms after the proof is read");
         // A destination that reads before the claimer has published the proof reads once more (excuses.md).
-        stage.must(startMs <= 1_500 + 20 * latencyMs, "I7", "the VM starts " + startMs + " ms after the proof");
+        stage.must(startMs <= pollsMs + 20 * latencyMs, "I7", "the VM starts " + startMs + " ms after the proof");
         stage.must(took <= versions, "I7", "the failover took " + took + " versions of the record");
         cell.mustHaveStarted(1, 15_000);
     }

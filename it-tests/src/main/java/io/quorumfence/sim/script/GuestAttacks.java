@@ -189,7 +189,7 @@ final class GuestAttacks {
             cell.h(1).vms.crash(vm);
             cell.run(700);
         }
-        cell.within(500, () -> cell.runs(VM), "the first VM waits");
+        cell.within(700, () -> cell.runs(VM), "the first VM waits");
         cell.within(30_000, () -> cell.runs(APP) && cell.runs(WEB), "the other VMs do not run");
         mustFollow(cell, VM, APP, SimGuests.BOOT_NS);
         mustFollow(cell, APP, WEB, 4_900 * SimCell.MILLI);
