@@ -111,6 +111,10 @@ final class DefinitionMutants {
                         .shownBy("left-image-defined-in-run"),
                 agent("every-choice-is-forced", "StoredDefinitions", "(choice.isForced", "(true")
                         .shownBy("left-image-chosen"),
+                agent("committed-overlay-starts", "LeftImages", "look.hidesWrites(need, below)", "false")
+                        .shownBy("left-overlay-defined"),
+                agent("overlay-name-is-spent", "LeftImages", "look.hidesWrites(need, below)", "true")
+                        .shownBy("left-overlay-renewed"),
                 agent("commit-needs-force", "LeftImages", "!(isSamePlace && isRewritten)", "true")
                         .shownBy("left-image-committed"));
     }

@@ -7,6 +7,7 @@ import static io.quorumfence.sim.script.RecoveryStage.START_MS;
 import static io.quorumfence.sim.script.RecoveryStage.VM;
 import static io.quorumfence.sim.script.RecoveryStage.attack;
 
+import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.VmSpec;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,8 @@ final class LeftImageAttacks {
                 attack("left-image-started-at-once", "before a scan", LeftImageAttacks::atOnce),
                 attack("left-image-under-overlay", "a snapshot follows", LeftImageAttacks::underOverlay),
                 attack("left-image-defined-in-run", "the VM crashes, and later stops", LeftImageAttacks::inRun),
+                attack("left-overlay-defined", "it has been committed since", LeftImageAttacks::committedOverlay),
+                attack("left-overlay-renewed", "a new one has its name", LeftImageAttacks::renewedOverlay),
                 attack("left-image-committed", "that needs no operator", LeftImageAttacks::committed));
     }
 
@@ -87,6 +90,30 @@ final class LeftImageAttacks {
         stop(cell);
         mustNotStartByHand(cell);
         mustEnd(cell, start(cell, VM, 2), "catalog-behind");
+    }
+
+    /** Returns the definition from between a snapshot and its commit, after which the VM is stopped. */
+    private static VmSpec backUp(RecoveryStage cell) {
+        snapshot(cell);
+        VmSpec onOverlay = cell.live().orElseThrow();
+        cell.owners.blockJob(cell.h(1), VM, true, START_MS * SimCell.MILLI);
+        cell.run(3 * START_MS);
+        stop(cell);
+        return onOverlay;
+    }
+
+    private static void committedOverlay(RecoveryStage cell) {
+        cell.owners.putBack(cell.h(1), backUp(cell));
+        cell.run(2 * START_MS);
+        mustNotStartByHand(cell);
+        mustEnd(cell, start(cell, VM, 2), "definitions-differ");
+    }
+
+    private static void renewedOverlay(RecoveryStage cell) {
+        VmSpec renewed = cell.owners.renewOverlay(cell.h(1), backUp(cell));
+        cell.run(2 * START_MS);
+        cell.owners.startStored(cell.h(1));
+        cell.mustRunAs(Optional.of(renewed), START_MS);
     }
 
     private static void committed(RecoveryStage cell) {

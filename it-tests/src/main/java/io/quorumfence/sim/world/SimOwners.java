@@ -157,10 +157,19 @@ public final class SimOwners {
 
     /** Commits the overlay of a stopped VM with qemu-img, and defines the VM on the image below. */
     public VmSpec commitOffline(SimHost host, VmId vm) {
+        Image top = recovery.domains(host).stored(vm).orElseThrow().disk();
+        return rewriteImage(host, vm, images.chain(top).get(1));
+    }
+
+    /** Makes the overlay of an earlier definition anew, and defines the stopped VM on it. */
+    public VmSpec renewOverlay(SimHost host, VmSpec earlier) {
+        return rewriteImage(host, earlier.vm(), earlier.disk());
+    }
+
+    private VmSpec rewriteImage(SimHost host, VmId vm, Image disk) {
         SimDomains domains = recovery.domains(host);
-        Image below = images.chain(domains.stored(vm).orElseThrow().disk()).get(1);
-        VmSpec spec = images.write(vm, below, true);
-        images.modify(below);
+        VmSpec spec = images.write(vm, disk, true);
+        images.modify(disk);
         domains.stored.put(vm, spec);
         history.add(Kind.EDIT, host, spec, () -> spec.equals(domains.stored.get(vm)));
         domains.changed();

@@ -51,7 +51,8 @@ public final class ImageLooks {
             Optional<MountProbe.Found> found = Optional.ofNullable(files.get(path));
             // A volume that is not active looks like a deleted one, and so does a file in a closed directory.
             boolean isGone = found.isEmpty() && !path.startsWith("/dev/") && isGone(path);
-            boolean isEmpty = found.isPresent() && question.ranOn().contains(need) && Qcow2.isEmpty(Path.of(path));
+            boolean wasUsed = question.ranOn().contains(need) || question.left().contains(need);
+            boolean isEmpty = found.isPresent() && wasUsed && Qcow2.isEmpty(Path.of(path));
             images.put(
                     need,
                     new LeftImages.Image(

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /**
  * Says whether a set of disks takes a VM back to an image that it has left. Only the images decide that, not the way in
  * which a definition has arrived. A return is harmless if the images that it drops hold nothing newer: after a commit
- * or a revert they are gone, empty, or older than the image to which the VM returns.
+ * or a revert they are gone, empty, or older than the image to which the VM returns. An overlay that the VM has
+ * left drops no image, but hides what the VM has written below it since.
  */
 public final class LeftImages {
     /**
@@ -71,6 +72,16 @@ public final class LeftImages {
 
         boolean isSame(String need, Part part) {
             return part.need().equals(need) || !Collections.disjoint(part.ids(), of(need).ids);
+        }
+
+        /** An overlay that was committed still has its old data. A new one of the same name is empty, or younger. */
+        boolean hidesWrites(String overlay, String below) {
+            Optional<Long> belowNs = of(below).modifiedNs;
+            return !of(overlay).isEmpty
+                    && of(overlay)
+                            .modifiedNs
+                            .filter(ns -> ns >= belowNs.orElse(Long.MAX_VALUE))
+                            .isEmpty();
         }
     }
 
@@ -146,16 +157,21 @@ public final class LeftImages {
             if (isBelow && keepsAll) {
                 return Optional.of("it writes " + disk + ", which is a backing file of the VM's own disk");
             }
+            List<String> backing = look.of(disk).backing;
             Optional<String> old = Stream.concat(
-                            Stream.of(disk), look.of(disk).backing.stream().filter(any -> withBacking))
+                            Stream.of(disk), backing.stream().filter(any -> withBacking))
                     .takeWhile(isNew)
-                    .filter(need -> !keepsAll && (isBelow || left(vm).contains(need)))
+                    .filter(need -> isBelow || left(vm).contains(need))
                     .findFirst();
-            Optional<String> why = old.flatMap(need -> images(ran)
-                    .filter(part -> !isKept.test(part) && holdsNewer(part, need, ran, look))
+            Optional<String> why = old.flatMap(need -> Stream.concat(
+                            images(ran)
+                                    .filter(part ->
+                                            !keepsAll && !isKept.test(part) && holdsNewer(part, need, ran, look))
+                                    .map(Part::need),
+                            backing.stream().filter(below -> !isNew.test(below) && look.hidesWrites(need, below)))
                     .findFirst()
-                    .map(part -> "it goes back to " + need + ", which the VM has left, and " + part.need()
-                            + " has newer data"));
+                    .map(newer ->
+                            "it goes back to " + need + ", which the VM has left, and " + newer + " has newer data"));
             if (why.isPresent()) {
                 return why;
             }
