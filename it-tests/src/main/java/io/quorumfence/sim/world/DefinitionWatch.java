@@ -108,8 +108,13 @@ final class DefinitionWatch {
         // The catalog still has the newer definition that a restore has taken from another host.
         boolean isRestoredAway = cell.hosts().stream()
                 .anyMatch(host -> host != on && recovery.domains(host).wentBack.contains(vm));
+        // No agent can tell that the VM had moved here, so the catalog keeps the definition of its earlier host.
+        boolean isRunMissed = history.last(vm, DefinitionWatch::isRun)
+                .filter(run -> run.host == on && !run.isNoticed())
+                .isPresent();
         if (isPersistent
                 && !isRestoredAway
+                && !isRunMissed
                 && !isStored
                 && history.last(vm, change -> change.kind == Kind.UNDEFINE).isEmpty()) {
             cell.oracle.broken("DEFINITION", "recovery removes " + spec + " from " + on.id + ", its last definition");

@@ -223,6 +223,12 @@ public final class IntentWatch {
                 .anyMatch(host -> host.agent.isUp() && one.told[host.index] == host.agent.process());
     }
 
+    private boolean isRemembered(Command one) {
+        return mayAnAgentKnowOutcome(one)
+                || living.stream()
+                        .anyMatch(it -> it.find(one.request.intent().id()).isPresent());
+    }
+
     private void shown(Command one, VmIntent.Result result) {
         if (one.endedNs == NEVER) {
             one.endedNs = cell.time.nowNs();
@@ -259,14 +265,14 @@ public final class IntentWatch {
     void startsByRecovery(SimHost on, VmId vm) {
         List<Command> starts = of(vm, goal -> goal == Goal.START);
         // A stop that died with its host leads to a failover, which no command has caused. DefinitionWatch judges it.
-        boolean isFailover = recovery.history
+        boolean isStopLost = recovery.history
                 .last(vm, IntentWatch::isRunOrStop)
                 .filter(last -> last.kind == VmChange.Kind.STOP && !last.isKnownTo(on))
-                .filter(any -> starts.stream().allMatch(one -> one.request.isDraft()))
                 .isPresent();
+        boolean isFailover = isStopLost && starts.stream().allMatch(one -> one.request.isDraft());
         for (Command one : of(vm, goal -> !goal.migrates())) {
             boolean saidOff = one.goal().stops()
-                    ? one.result.stage() == Stage.DONE
+                    ? one.result.stage() == Stage.DONE && (!isStopLost || isRemembered(one))
                     : one.result.stage() == Stage.FAILED
                             && one.wasOff
                             && !isFailover

@@ -299,7 +299,10 @@ public final class SimCell {
 
     private static boolean isDisturbed(SimHost host) {
         return host.powered
-                && (!host.up || !host.keeper.isRunning() || host.tmpfs.isShuttingDown || host.vms.isReceiving());
+                && (!host.up
+                        || !host.keeper.isRunning()
+                        || host.tmpfs.isShuttingDown
+                        || host.vms.isReceivingFromLiveHost());
     }
 
     /** The published time to a permit under the longest terms seen, plus 60 requests of the slowest host. */

@@ -109,8 +109,9 @@ public final class SimOwners {
         VmSpec spec = images.write(vm, images.create(SimImages.SHARED), true);
         BooleanSupplier isSeenDown =
                 () -> last.host == host || recovery.agent(host).considersDead(last.host);
-        // A host that has lost the last change in a restore cannot tell whether the edit was made from it.
-        boolean isBlind = last.lostNs[host.index] != VmChange.NEVER;
+        // A host that has lost the last change or its notes in a restore cannot tell what the edit was made from.
+        boolean isBlind = last.lostNs[host.index] != VmChange.NEVER
+                || domains.stored(vm).filter(domains.unrelated::contains).isPresent();
         if (isBlind) {
             domains.unrelated.add(spec);
         }

@@ -235,6 +235,11 @@ public final class SimVms {
         return !arriving.isEmpty();
     }
 
+    /** A migration whose source is off does not end by itself, but with the proof of that host. */
+    boolean isReceivingFromLiveHost() {
+        return arriving.values().stream().anyMatch(from -> from.powered);
+    }
+
     boolean isHandedOver(VmId vm) {
         return handedOver.contains(vm);
     }
