@@ -191,8 +191,11 @@ public final class IntentWatch {
             one.isClosed = true;
             // Agents keep intents only in memory.
             boolean isKept = !request.isDraft() && request.isAccepted() && one.agents.equals(agents());
-            if (answers.contains(Optional.<VmIntent.Result>empty())
-                    && (areInformed || !request.intent().goal().migrates())) {
+            boolean isOpen = answers.contains(Optional.<VmIntent.Result>empty());
+            boolean migrates = request.intent().goal().migrates();
+            if (isOpen && migrates && hasOutlivedPermit(one.vm)) {
+                cell.oracle.excuses.use(Limit.PERMIT_OUTLIVES_VM, one.toString());
+            } else if (isOpen && (areInformed || !migrates)) {
                 fail(
                         one,
                         one + " has no outcome: "
@@ -203,6 +206,12 @@ public final class IntentWatch {
                 fail(one, known.size() + " of " + living.size() + " coordinators know " + one + ", as " + answers);
             }
         }
+    }
+
+    private boolean hasOutlivedPermit(VmId vm) {
+        return Optional.ofNullable(cell.oracle.latest())
+                .flatMap(record -> new Obstacles(cell, record).outlived(vm).findAny())
+                .isPresent();
     }
 
     private void noteWhoMayKnowOutcome(Command one) {

@@ -29,7 +29,9 @@ final class RecoveryObstacles {
         if (shown.startsWith("held catalog-behind")) {
             Stream<VmChange> edits = recent.stream().limit(1).flatMap(recovery.history::optionalEditsSince);
             return when(
-                    Stream.concat(recent.stream(), edits).anyMatch(this::isStranded) || mayHaveRestartedUnseen(),
+                    Stream.concat(recent.stream(), edits).anyMatch(this::isStranded)
+                            || mayHaveRestartedUnseen()
+                            || isHoldStranded(),
                     Limit.CATALOG_BEHIND);
         }
         if (shown.startsWith("blocked no-definition") || shown.equals(SimRecovery.NOT_LISTED)) {
@@ -72,6 +74,14 @@ final class RecoveryObstacles {
                         || change.lostNs[change.host.index] != VmChange.NEVER
                         || hasEndedWithBoot)
                 && !isEverywhere(change);
+    }
+
+    /** The VM's host was restored, which makes its agent hold the VM, and that host is out of the cell. */
+    private boolean isHoldStranded() {
+        return recent.stream()
+                .map(change -> change.host)
+                .anyMatch(host -> !destinations.contains(host)
+                        && recovery.domains(host).wentBack.contains(vm));
     }
 
     /**
