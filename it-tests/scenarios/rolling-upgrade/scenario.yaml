@@ -1,5 +1,6 @@
 tier: extended
 version: 77855833
+profile: normal
 recovery: restart
 settings: {hook: {mode: enforce}}
 vms:
@@ -13,6 +14,7 @@ steps:
   - await: {sees: {host: all, of: all}, within: 60s}
   - qf: {say: vm stop stopped, within: 30s}
   - shell: {on: [h2, h3], run: "grep -l COMPLETE /var/lib/quorumfence/vm-catalog/*/vm-*", mentions: [02.json], within: 30s}
+  - wait: 3s
   - power-off: h1
   - await: {writing: {vm: v1, on: h3}, within: 60s}
   - upgrade-agent: h2
