@@ -13,6 +13,7 @@ CONSTANTS Hosts,
           Empties,  \* the hosts that freeze without a filter, because they have no VM
           Leavers,  \* the hosts that may leave the majorities once they are proven
           Confirmers, \* the hosts at which an operator may confirm a frozen host dead
+          StandIns, \* the hosts whose agent may be away when a frozen host asks
           Removed   \* rules taken out
 
 VARIABLES
@@ -22,7 +23,9 @@ VARIABLES
     confirmed, \* record: those among them that an operator confirmed dead
     known,     \* per host: the version that it has
     bound,     \* per host: the suspects that it has promised not to acknowledge
-    state,     \* per host: "live", "frozen", "asking" while a round is open, or "warned" if its probe met FENCED
+    state,     \* per host: "live", "frozen", "asking" while a round is open, "warned" if its probe met an agent's
+               \* FENCED, or "doubted" if it met only a stand-in's
+    away,      \* the hosts for which a stand-in answers
     acks,      \* per host: the live hosts that answered its round
     vouchers,  \* per host: the hosts, frozen ones too, whose answers passed the checks against its record
     knowers,   \* per host: who noted the time of its lease or round; itself stands for the storages
@@ -30,7 +33,7 @@ VARIABLES
 
 record == <<claimedAt, goneAt, proven, confirmed>>
 rounds == <<state, acks, vouchers, knowers, since>>
-vars == <<record, known, bound, rounds>>
+vars == <<record, known, bound, rounds, away>>
 
 Off(rule) == rule \in Removed
 Highest(numbers) == CHOOSE n \in numbers : \A m \in numbers : m <= n
@@ -43,7 +46,7 @@ Said(h) == Highest({known[h]} \cup IF Off("VersionOfPromises") THEN {} ELSE {cla
 Each(value) == [h \in Hosts |-> value]
 Init == /\ claimedAt = Each(0) /\ goneAt = Each(0) /\ proven = {} /\ known = Each(0) /\ bound = Each({})
         /\ state = Each("live") /\ acks = Each({}) /\ vouchers = Each({}) /\ since = Each({})
-        /\ knowers = [h \in Hosts |-> {h}] /\ confirmed = {}
+        /\ knowers = [h \in Hosts |-> {h}] /\ confirmed = {} /\ away \in SUBSET StandIns
 
 ---------------------------------------------------------------------------
 Enter(h, next) ==
@@ -57,10 +60,11 @@ FreezeVms(h) == /\ h \in Suspects /\ state[h] # "frozen" /\ Enter(h, "frozen")
 
 (* A probe precedes the round. That it reaches the host which took a confirmation is an assumption, not a rule. Any
    other FENCED may be lost, and could only prevent a resume. *)
-Warned(h) == ~Off("ProbeReachesConfirmer") /\ \E o \in Confirmers : h \in bound[o]
+Warned(h, by) == ~Off("ProbeReachesConfirmer") /\ \E o \in by : h \in bound[o]
 
 SendAckRequest(h) == /\ h \in Askers /\ state[h] = "frozen" /\ UNCHANGED <<knowers, since>>
-                     /\ Enter(h, IF Warned(h) THEN "warned" ELSE "asking")
+                     /\ Enter(h, IF Warned(h, Confirmers \ away) THEN "warned"
+                                 ELSE IF Warned(h, Confirmers) THEN "doubted" ELSE "asking")
 
 Vouches(o, h) == /\ Said(o) <= known[h] \/ Off("NoNewerRecord")
                  /\ state[o] = "live" \/ claimedAt[o] \notin 1..known[h] \/ Off("NoClaimOnFrozen")
@@ -69,16 +73,22 @@ Vouches(o, h) == /\ Said(o) <= known[h] \/ Off("NoNewerRecord")
    the operator that it is silent, and neither host can learn of the confirmation while both are cut off. *)
 Unheard(o) == ~Off("ConfirmedIsUnheard") /\ o \in confirmed
 
+(* A third assumption: by the time that the confirmer's agent is away, the agents with a lease have read the proof. *)
+Informed(o, h) == ~Off("AgentsReadTheProof") /\ state[h] = "doubted" /\ h \in confirmed /\ o \notin away /\ state[o] = "live"
+
 AckArrived(h, o) ==
-    /\ state[h] \in {"asking", "warned"} /\ o # h /\ ~Unheard(o)
+    /\ state[h] \in {"asking", "warned", "doubted"} /\ o # h /\ ~Unheard(o) /\ ~Informed(o, h)
     /\ (h \notin bound[o] \/ (state[o] # "live" /\ Off("FrozenKeepsPromises")))
     /\ acks' = [acks EXCEPT ![h] = IF state[o] = "live" THEN @ \cup {o} ELSE @]
     /\ vouchers' = [vouchers EXCEPT ![h] = IF Vouches(o, h) THEN @ \cup {o} ELSE @]
     /\ knowers' = [knowers EXCEPT ![h] = IF state[o] = "live" \/ ~Off("FrozenNotesTime") THEN @ \cup {o} ELSE @]
     /\ UNCHANGED <<record, known, bound, state, since>>
 
+(* A stand-in reads no record, so it reports a claim also after the withdrawal. *)
+Overruled(h) == Majority((acks[h] \ away) \cup {h}, known[h]) \/ Off("OnlyAgentsOverrule")
+
 ResumeVms(h) ==
-    /\ state[h] = "asking" \/ (state[h] = "warned" /\ Off("FencedVetoes"))
+    /\ state[h] = "asking" \/ (state[h] = "warned" /\ Off("FencedVetoes")) \/ (state[h] = "doubted" /\ Overruled(h))
     /\ h \in Counted(known[h])
     /\ \/ Majority(acks[h] \cup {h}, known[h])
        \/ Majority(vouchers[h] \cup {h}, known[h]) /\ Said(h) <= known[h]
@@ -128,9 +138,11 @@ ConfirmDeadAsked(s) ==
 HostLeft(s) == /\ s \in Leavers \cap proven /\ goneAt[s] = 0 /\ goneAt' = [goneAt EXCEPT ![s] = Version + 1]
                /\ UNCHANGED <<claimedAt, proven, confirmed, known, bound, rounds>>
 
-Next == \E h \in Hosts : \/ FreezeVms(h) \/ SendAckRequest(h) \/ ResumeVms(h) \/ BallotsRead(h) \/ ClaimDecided(h)
-                         \/ AbsenceProven(h) \/ ConfirmDeadAsked(h) \/ HostLeft(h)
-                         \/ \E o \in Hosts : AckArrived(h, o) \/ PromiseReceived(h, o)
+Step(h) == \/ FreezeVms(h) \/ SendAckRequest(h) \/ ResumeVms(h) \/ BallotsRead(h) \/ ClaimDecided(h)
+           \/ AbsenceProven(h) \/ ConfirmDeadAsked(h) \/ HostLeft(h)
+           \/ \E o \in Hosts : AckArrived(h, o) \/ PromiseReceived(h, o)
+
+Next == UNCHANGED away /\ \E h \in Hosts : Step(h)
 
 Spec == Init /\ [][Next]_vars
 Same == Permutations(Hosts \ Suspects)
@@ -139,4 +151,6 @@ Same == Permutations(Hosts \ Suspects)
 ProvenStaysFrozen == \A h \in proven : state[h] # "live"
 (* Must fail: a host does resume on the answers of frozen hosts alone. *)
 NeverResumes == [][\A h \in Hosts : state[h] = "asking" /\ acks[h] = {} => state'[h] # "live"]_vars
+(* Must fail: a host does resume past a stand-in's FENCED. *)
+NeverOverrules == [][\A h \in Hosts : state[h] = "doubted" => state'[h] # "live"]_vars
 =============================================================================

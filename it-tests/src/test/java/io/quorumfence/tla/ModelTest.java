@@ -52,6 +52,7 @@ class ModelTest {
                 "BeatAgeOneReader",
                 "OffPeersThreeHosts",
                 "TurnsThreeHosts",
+                "FreezeStandIns",
                 "TrustTwoAgents",
                 "BlocklistAttached",
                 "BlocklistUnguarded"
@@ -326,6 +327,9 @@ class ModelTest {
                 arguments("FreezeConfirmed", Set.of("FencedVetoes"), "ProvenStaysFrozen"),
                 arguments("FreezeConfirmed", Set.of("ProbeReachesConfirmer"), "ProvenStaysFrozen"),
                 arguments("FreezeConfirmed", Set.of("ConfirmedIsUnheard"), "ProvenStaysFrozen"),
+                arguments("FreezeStandIns", Set.of("OnlyAgentsOverrule"), "ProvenStaysFrozen"),
+                arguments("FreezeStandIns", Set.of("AgentsReadTheProof"), "ProvenStaysFrozen"),
+                arguments("FreezeStandIns", Set.of("NoRule"), "NeverOverrules"),
                 arguments("FreezeFourHosts", Set.of("NoNewerRecord"), "ProvenStaysFrozen"),
                 arguments("FreezeThreeHosts", Set.of("NoRule"), "NeverResumes"));
     }

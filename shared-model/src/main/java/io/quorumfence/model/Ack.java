@@ -33,6 +33,11 @@ public record Ack(
         return token > PERMIT ? token - PERMIT : 0;
     }
 
+    /** False for a stand-in, and for an agent that has not read the record yet. */
+    public boolean knowsRecord() {
+        return recordVersion > 0;
+    }
+
     /** What the answer says. */
     public enum Kind {
         /** Counts towards the renewal of that round. */

@@ -30,6 +30,15 @@ final class FreezeMutants {
                 Mutant.of("resumes-past-fenced", "25")
                         .core("lease/Freeze.java", "!isVetoed && ", "")
                         .shownBy("freeze-confirmed-dead"),
+                Mutant.of("stand-in-vetoes-for-good", "25")
+                        .core("lease/Freeze.java", "? lastFencedByAgentNs : lastFencedNs", "? lastFencedNs : lastFencedNs")
+                        .shownBy("freeze-withdrawn-claim"),
+                Mutant.of("stand-in-overrules-stand-in", "25")
+                        .core("lease/ResumeRound.java", " && answer.knowsRecord()", "")
+                        .shownBy("freeze-confirmer-away"),
+                Mutant.of("agent-is-overruled", "25")
+                        .core("lease/Freeze.java", "ack.knowsRecord() ? nowNs : lastFencedByAgentNs", "Timing.NEVER")
+                        .shownBy("freeze-confirmed-unread"),
                 Mutant.of("long-expiry-while-frozen", "25")
                         .core("lease/Freeze.java", "nowNs + s.selfNs() + s.timing.actNs()", "nowNs + LIMIT_NS")
                         .shownBy("freeze-late-resume"));

@@ -89,6 +89,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 HoldAttacks.all(),
                 FewHostsAttacks.all(),
                 FreezeAttacks.all(),
+                FreezeVetoAttacks.all(),
                 BlocklistAttacks.all(),
                 BlocklistProofAttacks.all(),
                 LateBeatAttacks.all());

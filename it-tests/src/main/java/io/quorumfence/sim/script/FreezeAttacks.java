@@ -3,7 +3,6 @@ package io.quorumfence.sim.script;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.ClaimStage;
-import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
@@ -50,10 +49,6 @@ final class FreezeAttacks {
                 new Attack("freeze-proven-pair", "two proven hosts meet", FreezeAttacks::provenPair),
                 new Attack("freeze-unknown-proof", "a frozen host missed its peer's proof", () -> unknownProof(false)),
                 new Attack("freeze-after-vote", "the same, but its stand-in has promised", () -> unknownProof(true)),
-                new Attack(
-                        "freeze-confirmed-dead",
-                        "a stand-in acknowledges a host that was confirmed dead",
-                        FreezeAttacks::confirmedDead),
                 new Attack("freeze-late-resume", "the filter opens late, in a new cut", FreezeAttacks::lateResume),
                 InstalledCell.attack(
                         "freeze-before-intent",
@@ -82,7 +77,7 @@ final class FreezeAttacks {
         return InstalledCell.attack(name, what, hosts, cell -> playMixed(cell, stopping), With.FREEZE);
     }
 
-    private static Stage cell(int hosts, int... withVms) {
+    static Stage cell(int hosts, int... withVms) {
         List<CellConfig> configs =
                 Schedule.configs(hosts, 1, 1, Profile.FAST.deadlines(), SelfFenceAction.STOP_VMS, hosts, false).stream()
                         .map(one ->
@@ -91,7 +86,7 @@ final class FreezeAttacks {
         return DefaultCell.withVms(new Stage(configs, 42, true), withVms);
     }
 
-    private static void freeze(Stage stage, int host) {
+    static void freeze(Stage stage, int host) {
         stage.isolate(host, 1);
         stage.must(stage.await(10_000, stage.h(host).freezer::isClosed), "I3", "h" + host + " does not freeze");
     }
@@ -106,7 +101,7 @@ final class FreezeAttacks {
         stage.part(one, other, -2);
     }
 
-    private static String isReset(Stage stage, int host) {
+    static String isReset(Stage stage, int host) {
         stage.must(stage.await(RESET_MS, () -> !stage.h(host).powered), "I7", "h" + host + " is not reset");
         return stage.verdict();
     }
@@ -327,28 +322,6 @@ final class FreezeAttacks {
         meet(stage, 2, 3);
         stage.run(5_000);
         return stage.verdict();
-    }
-
-    /** h3 has no agent and makes no promise. When h1 is back, h3's stand-in acknowledges it, and h2 answers FENCED. */
-    private static String confirmedDead() {
-        Stage stage = cell(3, 1, 2, 3);
-        stage.h(3).standIn.withholdsVote = true; // it gives no promise
-        stage.h(3).agent.stop();
-        stage.run(10_000);
-        freeze(stage, 1);
-        stage.run(20_000);
-        stage.must(!stage.isProven(1), "SCRIPT", "h1 is proven without the confirmation");
-        // Asked directly, so that the oracle does not excuse what follows as a wrong confirmation.
-        Incarnation frozen = stage.record().host(stage.h(1).id).orElseThrow().incarnation();
-        stage.ask(
-                2,
-                id -> new RequestObservation.ConfirmDeadAsked(
-                        id, "coordinator", "operator", "no ping", stage.h(1).id, frozen, false));
-        DefaultCell.mustBeProven(stage, 1, DefaultCell.FAST_BUDGET_MS);
-        stage.h(2).adopt(DefaultCell.vmOf(1));
-        stage.isolate(1, -1);
-        stage.run(60_000);
-        return isReset(stage, 1);
     }
 
     private static String lateResume() {

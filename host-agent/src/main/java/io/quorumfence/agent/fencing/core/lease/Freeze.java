@@ -50,6 +50,9 @@ final class Freeze {
     private long firstFencedNs = Timing.NEVER;
 
     private long lastFencedNs = Timing.NEVER;
+    /** When a peer that knows the record last did so. */
+    private long lastFencedByAgentNs = Timing.NEVER;
+
     private ResumeRound round = ResumeRound.NONE;
     /** When the host last got a lease after having lost one. */
     private long returnedNs = Timing.NEVER;
@@ -159,8 +162,7 @@ final class Freeze {
         }
         round = round.with(ack);
         CellRecord record = s.record().orElseThrow();
-        // An operator's confirmation waives promises, so a majority may still acknowledge a host that is proven gone.
-        boolean isVetoed = nowNs - lastFencedNs <= 2 * s.timing.beatNs();
+        boolean isVetoed = isVetoed(s, record, nowNs);
         boolean trustsFrozen = promisedVersion <= record.version();
         if (round.isProbe() && round.reachedMajority(s.self(), record)) {
             // Not at once: a peer that knows of a claim gets the time to say so.
@@ -175,10 +177,20 @@ final class Freeze {
         }
     }
 
+    /**
+     * An operator's confirmation waives promises, so a majority may still acknowledge a host that is proven gone. But a
+     * stand-in does not learn that a claim was withdrawn, so a majority of agents overrules it.
+     */
+    private boolean isVetoed(LeaseState s, CellRecord record, long nowNs) {
+        long reportedNs = round.isAcknowledgedByAgents(s.self(), record) ? lastFencedByAgentNs : lastFencedNs;
+        return nowNs - reportedNs <= 2 * s.timing.beatNs();
+    }
+
     /** The claim may be one from the outage's first seconds, which its claimer withdraws once it is back. */
     private void fenced(Ack ack, long nowNs) {
         firstFencedNs = firstFencedNs == Timing.NEVER ? nowNs : firstFencedNs;
         lastFencedNs = nowNs;
+        lastFencedByAgentNs = ack.knowsRecord() ? nowNs : lastFencedByAgentNs;
         if (nowNs - firstFencedNs >= GRACE_NS) {
             failure = "host " + ack.from() + " has reported a fence claim on it for a minute";
         }

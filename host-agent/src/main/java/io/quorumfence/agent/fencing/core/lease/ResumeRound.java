@@ -37,6 +37,11 @@ record ResumeRound(long sequence, long sentNs, boolean isProbe, Map<HostId, Ack>
                 || (trustsFrozen && isMajority(self, record, answer -> vouches(answer, record)));
     }
 
+    /** Whether hosts that have a lease and read the record make a majority by themselves. */
+    boolean isAcknowledgedByAgents(HostId self, CellRecord record) {
+        return isMajority(self, record, answer -> answer.kind() == Ack.Kind.ACKNOWLEDGED && answer.knowsRecord());
+    }
+
     private static boolean vouches(Ack answer, CellRecord record) {
         boolean knowsNothingNewer = answer.token() > 0 && answer.token() <= record.version();
         boolean unclaimed = record.host(answer.from())
