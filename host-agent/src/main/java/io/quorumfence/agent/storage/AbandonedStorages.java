@@ -67,8 +67,7 @@ public final class AbandonedStorages {
         return !found.isEmpty();
     }
 
-    private List<ByteBuffer> beats(StorageSpec storage, Layout layout)
-            throws StorageInitException, InterruptedException {
+    private List<ByteBuffer> beats(StorageSpec storage, Layout layout) throws StorageInitException {
         return look(storage, worker -> {
             WorkerReply reply = worker.run(WorkerOp.read(layout.beats(layout.capacity())));
             if (!reply.ok()) {
@@ -78,7 +77,7 @@ public final class AbandonedStorages {
         });
     }
 
-    private void requireEmpty(StorageSpec storage) throws StorageInitException, InterruptedException {
+    private void requireEmpty(StorageSpec storage) throws StorageInitException {
         HeaderRead header = look(
                 storage,
                 worker -> StorageSurvey.of(worker, storage, keys, cell.hosts(), new StorageFile(storage).size())
@@ -93,7 +92,7 @@ public final class AbandonedStorages {
         }
     }
 
-    private <T> T look(StorageSpec storage, Look<T> look) throws StorageInitException, InterruptedException {
+    private <T> T look(StorageSpec storage, Look<T> look) throws StorageInitException {
         record Result<V>(Optional<V> value, String problem) {}
         Result<T> result = reader.within(
                 storage,

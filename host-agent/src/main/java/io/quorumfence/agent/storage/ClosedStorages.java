@@ -66,11 +66,11 @@ final class ClosedStorages {
                 }
                 Thread.sleep(POLL_MS);
             }
+            throw new StorageInitException("the agents have not sealed a majority of the old storages within "
+                    + DurationText.of(patience) + ": " + states);
         } finally {
             threads.forEach(Thread::interrupt);
         }
-        throw new StorageInitException("the agents have not sealed a majority of the old storages within "
-                + DurationText.of(patience) + ": " + states);
     }
 
     private void watch(StorageSpec storage) {

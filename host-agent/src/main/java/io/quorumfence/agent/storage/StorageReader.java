@@ -59,25 +59,18 @@ public final class StorageReader {
     }
 
     /** Blocks for the limit at most. */
-    public StorageReading read(StorageSpec storage, Depth depth) throws InterruptedException {
+    public StorageReading read(StorageSpec storage, Depth depth) {
         return within(
                 storage, worker -> quietly(worker, storage, depth, true), why -> StorageReading.failed(storage, why));
     }
 
     /** Reads them side by side, so that several storages that hang cost the limit once. The readings are in order. */
     public List<StorageReading> readAll(List<StorageSpec> storages, Depth depth) {
-        return Parallel.map(storages, storage -> {
-            try {
-                return read(storage, depth);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return StorageReading.failed(storage, "the reading was interrupted");
-            }
-        });
+        return Parallel.map(storages, storage -> read(storage, depth));
     }
 
     /** The record, with no look at the path from this process: a thread that hangs on a mount keeps it from ending. */
-    StorageReading readByWorkerOnly(StorageSpec storage) throws InterruptedException {
+    StorageReading readByWorkerOnly(StorageSpec storage) {
         return within(
                 storage,
                 worker -> quietly(worker, storage, Depth.RECORD, false),
@@ -85,8 +78,7 @@ public final class StorageReader {
     }
 
     /** Does something else on a link that writes nothing, within the same limit. */
-    <T> T within(StorageSpec storage, Function<StorageLink, T> work, Function<String, T> failed)
-            throws InterruptedException {
+    <T> T within(StorageSpec storage, Function<StorageLink, T> work, Function<String, T> failed) {
         Path locks;
         try {
             locks = Files.createTempDirectory("qf-record");
@@ -102,6 +94,9 @@ public final class StorageReader {
             return failed.apply("no answer in " + limit.toSeconds() + " s");
         } catch (ExecutionException | WorkerGoneException e) {
             return failed.apply(String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return failed.apply("the reading was interrupted");
         } finally {
             remove(lock);
             remove(locks);

@@ -141,7 +141,7 @@ public final class StorageTransfer implements AutoCloseable {
     }
 
     /** Fails unless this host can write these storages, and finds them under these init epochs. */
-    public void requireSame(Map<StorageId, Long> epochs) throws StorageInitException, InterruptedException {
+    public void requireSame(Map<StorageId, Long> epochs) throws StorageInitException {
         for (StorageSpec storage : next) {
             Long epoch = epochs.get(storage.id());
             String why = epoch == null ? "" : reader.within(storage, link -> whyOther(link, epoch), text -> text);
@@ -183,7 +183,7 @@ public final class StorageTransfer implements AutoCloseable {
             throws StorageInitException, InterruptedException {
         BlockingQueue<StorageReading> answers = new LinkedBlockingQueue<>();
         for (StorageSpec storage : storages) {
-            Threads.start("look-" + storage.id(), () -> answers.add(read(storage)));
+            Threads.start("look-" + storage.id(), () -> answers.add(reader.readByWorkerOnly(storage)));
         }
         List<StorageReading> good = new ArrayList<>();
         Map<StorageId, String> bad = new TreeMap<>();
@@ -195,15 +195,6 @@ public final class StorageTransfer implements AutoCloseable {
             whyUnfit(answer).ifPresentOrElse(why -> bad.put(answer.storage().id(), why), () -> good.add(answer));
         }
         return good;
-    }
-
-    private StorageReading read(StorageSpec storage) {
-        try {
-            return reader.readByWorkerOnly(storage);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return StorageReading.failed(storage, "interrupted");
-        }
     }
 
     private Optional<String> whyUnfit(StorageReading reading) {
