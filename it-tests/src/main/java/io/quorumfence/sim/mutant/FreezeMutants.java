@@ -31,7 +31,10 @@ final class FreezeMutants {
                         .core("lease/Freeze.java", "!isVetoed && ", "")
                         .shownBy("freeze-confirmed-dead"),
                 Mutant.of("stand-in-vetoes-for-good", "25")
-                        .core("lease/Freeze.java", "? lastFencedByAgentNs : lastFencedNs", "? lastFencedNs : lastFencedNs")
+                        .core(
+                                "lease/Freeze.java",
+                                "? lastFencedByAgentNs : lastFencedNs",
+                                "? lastFencedNs : lastFencedNs")
                         .shownBy("freeze-withdrawn-claim"),
                 Mutant.of("stand-in-overrules-stand-in", "25")
                         .core("lease/ResumeRound.java", " && answer.knowsRecord()", "")

@@ -29,8 +29,7 @@ final class FailoverStepAttacks {
 
     private final RecoveryStage cell;
     private final Stage stage;
-    /** A proof by power can come before the coordinator has polled the suspicion, which leaves the gate no lead. */
-    private final long pollsMs;
+    private final boolean hasBmc;
 
     private FailoverStepAttacks(int hosts, boolean bmc) {
         List<CellConfig> configs = DefaultCell.configs(hosts, Profile.NORMAL, STOP_VMS, false).stream()
@@ -38,7 +37,7 @@ final class FailoverStepAttacks {
                 .toList();
         stage = bmc ? PowerAttacks.powered(configs, Duration.ofSeconds(1)) : new Stage(configs, 42);
         cell = new RecoveryStage(stage, SimOwners.Setup.PLAIN);
-        pollsMs = bmc ? 2_000 : 1_500;
+        hasBmc = bmc;
     }
 
     static List<Attack> all() {
@@ -79,6 +78,8 @@ final class FailoverStepAttacks {
         long toldMs = awaitStart(stage.record().version());
         long took = stage.record().version() - before;
         long startMs = (stage.cell.time.nowNs() - provenNs) / SimCell.MILLI;
+        // A quick proof by power can precede the coordinator's poll of the suspicion, which leaves the gate no lead.
+        long pollsMs = hasBmc && latencyMs == 0 ? 2_000 : 1_500;
         stage.must(toldMs <= pollsMs + 14 * latencyMs, "I7", "the VM starts " + toldMs + " ms after the proof is read");
         // A destination that reads before the claimer has published the proof reads once more (excuses.md).
         stage.must(startMs <= pollsMs + 20 * latencyMs, "I7", "the VM starts " + startMs + " ms after the proof");

@@ -70,7 +70,10 @@ final class GracefulAttacks {
         stage.must(stage.vmRunsOn(1), "T_act", "h1 was reset before its guests had their minute");
         stage.run(1_000);
         stage.must(stage.cell.resets > 0, "I3", "a shutdown that hangs is not ended");
-        stage.must(stage.await(5_000, () -> stage.isProven(1)), "I7", "h1 is not proven 75 s after the cut");
+        stage.must(
+                stage.await(5_000, () -> !stage.vmRunsOn(1) && stage.isProven(1)),
+                "I7",
+                "75 s after the cut, h1 still runs its VM or is not proven");
         return stage.verdict();
     }
 }

@@ -108,9 +108,9 @@ final class DefinitionWatch {
         // The catalog still has the newer definition that a restore has taken from another host.
         boolean isRestoredAway = cell.hosts().stream()
                 .anyMatch(host -> host != on && recovery.domains(host).wentBack.contains(vm));
-        // No agent can tell that the VM had moved here, so the catalog keeps the definition of its earlier host.
+        // The VM ended with this host's shutdown before an agent saw it arrive, so the catalog has its earlier host.
         boolean isRunMissed = history.last(vm, DefinitionWatch::isRun)
-                .filter(run -> run.host == on && !run.isNoticed())
+                .filter(run -> run.host == on && run.isMigration && !run.isNoticed() && on.tmpfs.isShuttingDown)
                 .isPresent();
         if (isPersistent
                 && !isRestoredAway

@@ -76,12 +76,13 @@ final class RecoveryObstacles {
                 && !isEverywhere(change);
     }
 
-    /** The VM's host was restored, which makes its agent hold the VM, and that host is out of the cell. */
+    /** The VM's host was restored, which makes its agent hold the VM, and it left before all others knew. */
     private boolean isHoldStranded() {
         return recent.stream()
                 .map(change -> change.host)
                 .anyMatch(host -> !destinations.contains(host)
-                        && recovery.domains(host).wentBack.contains(vm));
+                        && recovery.domains(host).wentBack.contains(vm)
+                        && !destinations.stream().allMatch(to -> recovery.history.knowsOfRestore(to, host)));
     }
 
     /**

@@ -45,6 +45,7 @@ public final class SimBackup {
             }
         });
         domains.stored.keySet().stream().filter(vm -> !before.containsKey(vm)).forEach(domains.wentBack::add);
+        recovery.history.restored(host);
         if (own != OwnFiles.STAY) {
             recovery.agent(host).files.clear();
             recovery.agent(host).files.putAll(own == OwnFiles.GO_BACK ? files : Map.of());

@@ -153,6 +153,7 @@ public final class SimOwners {
     public void putBack(SimHost host, VmSpec earlier) {
         recovery.domains(host).stored.put(earlier.vm(), earlier);
         recovery.domains(host).wentBack.add(earlier.vm());
+        recovery.history.restored(host);
         recovery.domains(host).changed();
     }
 

@@ -2,6 +2,7 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,10 @@ final class VmHistory {
     /** Since when the first host's stand-in speaks and reaches the second host's agent. */
     private final long[][] reportsSinceNs;
 
+    /** For a host whose definitions went back, and another: whether the second must have learnt of that. */
+    private final boolean[][] isToldOfRestore;
+
+    private final long[] restoredNs;
     private final long[] awakeNs;
     private final int[] processes;
 
@@ -38,6 +43,8 @@ final class VmHistory {
         this.cell = cell;
         wellSinceNs = new long[cell.size()][cell.size()];
         reportsSinceNs = new long[cell.size()][cell.size()];
+        isToldOfRestore = new boolean[cell.size()][cell.size()];
+        restoredNs = new long[cell.size()];
         awakeNs = new long[cell.size()];
         processes = new int[cell.size()];
     }
@@ -117,6 +124,16 @@ final class VmHistory {
                 });
     }
 
+    /** Definitions of the host have gone back. */
+    void restored(SimHost host) {
+        restoredNs[host.index] = cell.time.nowNs();
+        Arrays.fill(isToldOfRestore[host.index], false);
+    }
+
+    boolean knowsOfRestore(SimHost reader, SimHost restored) {
+        return isToldOfRestore[restored.index][reader.index];
+    }
+
     /** Whether the host has made this definition, and no other host must have got it. */
     boolean isUnpublished(SimHost host, VmSpec spec) {
         List<VmChange> made = of(spec.vm()).stream()
@@ -149,6 +166,7 @@ final class VmHistory {
                 }
             }
         }
+        cell.hosts().forEach(this::spreadRestore);
         changes.values().forEach(this::spread);
         changes.values().forEach(this::report);
         optionalEdits.forEach(edit -> spread(List.of(edit)));
@@ -156,6 +174,14 @@ final class VmHistory {
 
     private boolean isLinked(SimHost host, SimHost peer) {
         return cell.faults.isLinkWell(host.index, peer.index) && host.looksAt(peer.index) && !isStalled.test(host);
+    }
+
+    /** The host's agent scans its definitions first, and then tells the others. */
+    private void spreadRestore(SimHost host) {
+        long scannedNs = Math.max(restoredNs[host.index], wellSinceNs[host.index][host.index]) + STEP_NS;
+        for (SimHost to : cell.hosts()) {
+            isToldOfRestore[host.index][to.index] |= isWellSince(host, to, scannedNs);
+        }
     }
 
     private void spread(List<VmChange> ofOneVm) {
