@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.access;
 
+import io.quorumfence.net.CipherSuites;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.JdkSSLEngineOptions;
@@ -69,6 +70,7 @@ public record AccessConfig(
                 .setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true))
                 .setSslHandshakeTimeout(HANDSHAKE_LIMIT_S)
                 .setIdleTimeout(IDLE_LIMIT_S);
+        CipherSuites.cheapestFirst().forEach(options::addEnabledCipherSuite);
         if (clientCa != null) {
             options.setClientAuth(ClientAuth.REQUEST)
                     .setTrustOptions(new PemTrustOptions().addCertPath(clientCa.toString()));

@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.cell.TlsFiles;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
+import io.quorumfence.net.CipherSuites;
 import io.quorumfence.testkit.Ports;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
@@ -116,6 +117,7 @@ public final class FakeAgent implements AutoCloseable {
                 .setKeyCertOptions(new PemKeyCertOptions()
                         .addCertPath(tls.certificate().toString())
                         .addKeyPath(tls.key().toString()));
+        CipherSuites.cheapestFirst().forEach(options::addEnabledCipherSuite);
         server = Waits.on(
                 vertx.createHttpServer(options).requestHandler(this::take).listen());
         silentSinceNs = null;

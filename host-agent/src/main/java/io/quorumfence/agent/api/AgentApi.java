@@ -4,6 +4,7 @@ import io.quorumfence.agent.fencing.ReplyRouter;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.peer.TlsFiles;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.net.CipherSuites;
 import io.quorumfence.net.UploadLimit;
 import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.PeerMessages;
@@ -61,6 +62,7 @@ public final class AgentApi implements Deployable {
     private final ApiSources sources;
     private final LongSupplier storageLatencyMs;
     private final Consumer<Observation> inbox;
+    private final List<String> cipherSuites = CipherSuites.cheapestFirst();
     private final List<HttpServer> servers = new ArrayList<>();
     private final Map<String, String> complaints = new HashMap<>();
 
@@ -172,7 +174,7 @@ public final class AgentApi implements Deployable {
     }
 
     private HttpServerOptions options() {
-        return new HttpServerOptions()
+        HttpServerOptions options = new HttpServerOptions()
                 .setSsl(true)
                 .setUseAlpn(false)
                 .setKeyCertOptions(settings.tls().identity())
@@ -185,5 +187,7 @@ public final class AgentApi implements Deployable {
                 .setIdleTimeout(IDLE_SECONDS)
                 .setReuseAddress(true)
                 .setReusePort(false);
+        cipherSuites.forEach(options::addEnabledCipherSuite);
+        return options;
     }
 }

@@ -70,6 +70,12 @@ class AgentApiTest {
     }
 
     @Test
+    void choosesChaCha20AndServesAClientWithoutIt() throws Exception {
+        assertThat(bench.suiteFor()).isEqualTo("TLS_CHACHA20_POLY1305_SHA256");
+        assertThat(bench.suiteFor("TLS_AES_128_GCM_SHA256")).isEqualTo("TLS_AES_128_GCM_SHA256");
+    }
+
+    @Test
     void aGrantBecomesAnObservationAndItsReplyThePermit() throws Exception {
         bench.onRequest(asked ->
                 bench.replies().deliver(new ReplyCommand.ReplyPermit(asked.reply(), permit(PermitStage.GRANTED))));

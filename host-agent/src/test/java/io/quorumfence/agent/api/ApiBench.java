@@ -12,6 +12,7 @@ import io.quorumfence.wire.api.StatusPush;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.SocketAddress;
@@ -164,6 +165,21 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
             return null;
         } catch (Exception e) {
             return call.cause();
+        }
+    }
+
+    /** The cipher suite of a connection whose client offers these, or else Java's defaults. */
+    String suiteFor(String... offered) throws Exception {
+        TlsFiles files = authority().host("h2");
+        WebClientOptions options = options(files).setVerifyHost(false).setKeyCertOptions(files.identity());
+        List.of(offered).forEach(options::addEnabledCipherSuite);
+        HttpClient client = vertx().createHttpClient(options);
+        try {
+            return client.request(HttpMethod.GET, port, "127.0.0.1", "/health")
+                    .map(request -> request.connection().sslSession().getCipherSuite())
+                    .await(60, TimeUnit.SECONDS);
+        } finally {
+            client.close();
         }
     }
 
