@@ -31,16 +31,13 @@ final class FreezeMutants {
                         .core("lease/Freeze.java", "!isVetoed && ", "")
                         .shownBy("freeze-confirmed-dead"),
                 Mutant.of("stand-in-vetoes-for-good", "25")
-                        .core(
-                                "lease/Freeze.java",
-                                "? lastFencedByAgentNs : lastFencedNs",
-                                "? lastFencedNs : lastFencedNs")
+                        .core("lease/Freeze.java", "= isOverruled ?", "= false ?")
                         .shownBy("freeze-withdrawn-claim"),
                 Mutant.of("stand-in-overrules-stand-in", "25")
                         .core("lease/ResumeRound.java", " && answer.knowsRecord()", "")
                         .shownBy("freeze-confirmer-away"),
                 Mutant.of("agent-is-overruled", "25")
-                        .core("lease/Freeze.java", "ack.knowsRecord() ? nowNs : lastFencedByAgentNs", "Timing.NEVER")
+                        .core("lease/Freeze.java", "= ack.knowsRecord() ?", "= false ?")
                         .shownBy("freeze-confirmed-unread"),
                 Mutant.of("long-expiry-while-frozen", "25")
                         .core("lease/Freeze.java", "nowNs + s.selfNs() + s.timing.actNs()", "nowNs + LIMIT_NS")

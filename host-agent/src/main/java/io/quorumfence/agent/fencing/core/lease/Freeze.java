@@ -51,7 +51,10 @@ final class Freeze {
 
     private long lastFencedNs = Timing.NEVER;
     /** When a peer that knows the record last did so. */
-    private long lastFencedByAgentNs = Timing.NEVER;
+    private Optional<Long> lastFencedByAgentNs = Optional.empty();
+
+    /** Since when mail has bound this incarnation. */
+    private Optional<Long> heldSinceNs = Optional.empty();
 
     private ResumeRound round = ResumeRound.NONE;
     /** When the host last got a lease after having lost one. */
@@ -81,13 +84,23 @@ final class Freeze {
         return !s.inventory.listsProtected() && !s.inventory.isStartInFlight();
     }
 
+    /** Call it at each tick while the host is not frozen. */
+    void watchMail(LeaseState s, long nowNs) {
+        heldSinceNs = Beats.isHeld(s) ? Optional.of(heldSinceNs.orElse(nowNs)) : Optional.empty();
+    }
+
+    /** Mail that has only just been read may be from an outage's end, and the host's next beat withdraws its claim. */
+    private boolean isBeingFenced(LeaseState s, long nowNs) {
+        return Beats.isHeld(s) && nowNs - heldSinceNs.orElse(nowNs) > 2 * s.timing.beatNs();
+    }
+
     /** The lease has just ended. False if the VMs must be stopped instead. */
     boolean begin(LeaseState s, long nowNs, Out out) {
         long expiryNs = s.leaseEndNs() + s.timing.actNs();
         boolean enforced = s.arming.bounded() && s.watchdog.isFed() && nowNs < expiryNs;
         isEmpty = !s.arming.bounded() && hasNoVm(s);
         boolean isAble = isEmpty ? mayResume(s) : enforced && hindrance(s).isEmpty();
-        if (!s.config.freezes() || !isAble || Beats.isHeld(s)) {
+        if (!s.config.freezes() || !isAble || isBeingFenced(s, nowNs)) {
             return false;
         }
         if (s.record().orElseThrow().counted().size() == 1) {
@@ -182,7 +195,8 @@ final class Freeze {
      * stand-in does not learn that a claim was withdrawn, so a majority of agents overrules it.
      */
     private boolean isVetoed(LeaseState s, CellRecord record, long nowNs) {
-        long reportedNs = round.isAcknowledgedByAgents(s.self(), record) ? lastFencedByAgentNs : lastFencedNs;
+        boolean isOverruled = round.isAcknowledgedByAgents(s.self(), record);
+        long reportedNs = isOverruled ? lastFencedByAgentNs.orElse(Timing.NEVER) : lastFencedNs;
         return nowNs - reportedNs <= 2 * s.timing.beatNs();
     }
 
@@ -190,7 +204,7 @@ final class Freeze {
     private void fenced(Ack ack, long nowNs) {
         firstFencedNs = firstFencedNs == Timing.NEVER ? nowNs : firstFencedNs;
         lastFencedNs = nowNs;
-        lastFencedByAgentNs = ack.knowsRecord() ? nowNs : lastFencedByAgentNs;
+        lastFencedByAgentNs = ack.knowsRecord() ? Optional.of(nowNs) : lastFencedByAgentNs;
         if (nowNs - firstFencedNs >= GRACE_NS) {
             failure = "host " + ack.from() + " has reported a fence claim on it for a minute";
         }

@@ -30,6 +30,7 @@ final class Rounds {
             s.freeze.progress(s, nowNs, out);
             return;
         }
+        s.freeze.watchMail(s, nowNs);
         moveExpiry(s, out); // before anything goes out: a beat never promises what the keeper does not hold yet
         if (s.local.isShown() && nowNs >= s.renewals.nextRoundNs) {
             send(s, nowNs, out);
