@@ -208,6 +208,8 @@ final class DefinitionMutants {
                                 "acts.doubt(vm, stored.name(), verdict.why(), out);",
                                 "")
                         .shownBy("restored-down-files-go-back"),
+                agent("unread-return-is-an-edit", "StoredDefinitions", "!hasUnusedDisks(before) && ", "")
+                        .shownBy("restored-unused-edit-files-stay"),
                 agent("doubt-outlasts-force", "StoredDefinitions", "&& !lineage.reported())", ")")
                         .shownBy("restored-down-files-go-back"),
                 of(PLANNER, "author-has-its-change", "Holds", "confirmations.isLost(change)", "false")

@@ -66,6 +66,7 @@ final class RestoreAttacks {
                 attack("restored-down" + files, "its VM awaits its restart", cell -> restoredDown(cell, own)),
                 attack("restored-former-host" + files, "its VM went on", cell -> restoredFormerHost(cell, own)),
                 autostart("restored-boots-first" + files, "with autostart", cell -> restoredFirst(cell, own)),
+                autostart("restored-unused-edit" + files, "of its disk", cell -> restoredUnusedEdit(cell, own)),
                 autostart("restored-unchanged" + files, "it needs no operator", cell -> restoredUnchanged(cell, own)));
     }
 
@@ -202,6 +203,17 @@ final class RestoreAttacks {
         restore(cell, own);
         mustStayOff(cell);
         boot(cell, 2, 3);
+        mustStayOff(cell);
+        mustEnd(cell, start(cell, VM, ANY), DIFFER);
+    }
+
+    private static void restoredUnusedEdit(RecoveryStage cell, OwnFiles own) {
+        cell.recovery.backUp(cell.h(1));
+        stop(cell);
+        cell.owners.edit(cell.h(1), VM);
+        cell.run(2 * START_MS);
+        cell.loseFirstHost();
+        restore(cell, own);
         mustStayOff(cell);
         mustEnd(cell, start(cell, VM, ANY), DIFFER);
     }

@@ -519,8 +519,22 @@ public final class StoredDefinitions {
         if (known.containsAll(stored.disks())) {
             return Optional.empty();
         }
-        boolean isEdit = changes.isEdit(vm, before, stored);
+        boolean isEdit = !hasUnusedDisks(before) && changes.isEdit(vm, before, stored);
         return Optional.of(inactiveCopy(vm, stored, null, isEdit, changes.lineage(vm, before, stored, isEdit, false)));
+    }
+
+    /**
+     * Whether an edit has given the VM disks on which it has not run. No image then shows a return to an earlier
+     * definition; only its digest does, which the hook does not know.
+     */
+    private boolean hasUnusedDisks(@Nullable LocalCopy copy) {
+        return copy != null
+                && !copy.lineageOrNone().earlier().isEmpty()
+                && catalog.entries()
+                        .vm(copy.vm())
+                        .map(VmEntry::machine)
+                        .filter(ran -> !ran.disks().containsAll(copy.disks()))
+                        .isPresent();
     }
 
     /** Whether a start by recovery leaves this host's stored definition as it is. */
