@@ -70,9 +70,14 @@ final class RecoveryObstacles {
     /** Only a host that is out of the cell may have it, or its host has lost it by a restore or with a transient VM. */
     private boolean isStranded(VmChange change) {
         boolean hasEndedWithBoot = !change.spec.persistent() && !change.isNoticed() && change.boot != change.host.boots;
+        boolean hasEndedWithVm = change.kind == Kind.PIVOT
+                && !change.spec.persistent()
+                && !change.isNoticed()
+                && !change.isVisible.getAsBoolean();
         return (!destinations.contains(change.host)
                         || change.lostNs[change.host.index] != VmChange.NEVER
-                        || hasEndedWithBoot)
+                        || hasEndedWithBoot
+                        || hasEndedWithVm)
                 && !isEverywhere(change);
     }
 

@@ -64,6 +64,8 @@ public final class StopWatch {
         long aloneUntilNs = Sightings.NEVER;
         /** Whether anything has kept it from freezing since its lease could have ended. */
         boolean mayStop;
+        /** The VMs that had a process when last no claim stood on the host. */
+        List<VmId> unclaimedVms = List.of();
 
         @Nullable
         Incarnation incarnation;
@@ -201,6 +203,9 @@ public final class StopWatch {
         c.networkSinceNs = network ? Math.min(c.networkSinceNs, nowNs) : DOWN;
         c.storageSinceNs = storage ? Math.min(c.storageSinceNs, nowNs) : DOWN;
         c.storageAgeNs = cell.faults.renewalNs(host);
+        c.unclaimedVms = reach.isClaimedAnywhere(host, record)
+                ? c.unclaimedVms
+                : host.vms.active().toList();
         c.stalledNs = awake ? c.stalledNs : nowNs;
         boolean slow = c.storageAgeNs > 2 * beatNs(host);
         c.hindrance = storage && slow ? Limit.SLOW_STORAGE_WITHOUT_PEERS : Limit.CUT_OFF;
@@ -266,6 +271,10 @@ public final class StopWatch {
 
     /** A lost lease is no reason to stop VMs that could be frozen. */
     private static @Nullable Limit excuseOf(SimHost host, Chances c) {
+        // Peers fence a host that has neither an agent nor a VM, and a start that has hung may still finish there.
+        if (!host.agent.isUp() && c.unclaimedVms.isEmpty()) {
+            return Limit.AGENT_STALLED;
+        }
         if (host.freezer.isTimedOut()) {
             return Limit.FROZEN;
         }
