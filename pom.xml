@@ -6,7 +6,7 @@
 
   <groupId>io.quorumfence</groupId>
   <artifactId>quorumfence</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Quorumfence</name>
   <description>High availability for KVM clusters: fence by proof, start by permit.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.quorumfence</groupId>
     <artifactId>quorumfence</artifactId>
-    <version>0.7.0-SNAPSHOT</version>
+    <version>0.7.0</version>
   </parent>
 
   <artifactId>shared-model</artifactId>
