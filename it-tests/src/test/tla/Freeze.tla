@@ -138,13 +138,11 @@ ConfirmDeadAsked(s) ==
 HostLeft(s) == /\ s \in Leavers \cap proven /\ goneAt[s] = 0 /\ goneAt' = [goneAt EXCEPT ![s] = Version + 1]
                /\ UNCHANGED <<claimedAt, proven, confirmed, known, bound, rounds>>
 
-Step(h) == \/ FreezeVms(h) \/ SendAckRequest(h) \/ ResumeVms(h) \/ BallotsRead(h) \/ ClaimDecided(h)
-           \/ AbsenceProven(h) \/ ConfirmDeadAsked(h) \/ HostLeft(h)
-           \/ \E o \in Hosts : AckArrived(h, o) \/ PromiseReceived(h, o)
+Next == \E h \in Hosts : \/ FreezeVms(h) \/ SendAckRequest(h) \/ ResumeVms(h) \/ BallotsRead(h) \/ ClaimDecided(h)
+                         \/ AbsenceProven(h) \/ ConfirmDeadAsked(h) \/ HostLeft(h)
+                         \/ \E o \in Hosts : AckArrived(h, o) \/ PromiseReceived(h, o)
 
-Next == UNCHANGED away /\ \E h \in Hosts : Step(h)
-
-Spec == Init /\ [][Next]_vars
+Spec == Init /\ [][away' = away /\ Next]_vars
 Same == Permutations(Hosts \ Suspects)
 
 ---------------------------------------------------------------------------
